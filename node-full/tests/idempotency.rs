@@ -304,6 +304,7 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
             "",
             json!({ "dispensing": wrong.json()["id"], "lot": "H1", "reason": "Typo" }),
         ),
+        json_request("/v1/stock/convert", "", json!({ "product": product, "lot": "H1", "reason": "Typo" })),
         json_request("/v1/dispensings/return", "", json!({ "dispensing": given.json()["id"] })),
         json_request("/v1/medicines/link", "", json!({ "product": product, "other": "3:8123456", "is_same": true })),
         json_request(
@@ -587,7 +588,10 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")
             || matches!(
                 call.route,
-                "/v1/goods-in/{number}/correct" | "/v1/dispensings/correct" | "/v1/stock/value/close"
+                "/v1/goods-in/{number}/correct"
+                    | "/v1/dispensings/correct"
+                    | "/v1/stock/value/close"
+                    | "/v1/stock/convert"
             )
             || ["/v1/prescription", "/v1/dispensings/discard", "/v1/recalls/synonyms"]
                 .iter()

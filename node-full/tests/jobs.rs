@@ -243,6 +243,16 @@ async fn a_corrected_dispensing_reaches_its_record_after_a_crash() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_corrected_batch_of_a_receipt_reaches_a_scanned_box_after_a_crash() {
+    let node = stocked(1).await;
+    let given = post(&node, ME, "/v1/dispensings", counted_boxes(&node).await).await;
+    let path = format!("/v1/goods-in/{}/correct", get(&node, ME, "/v1/goods-in").await["receipts"][0]["number"]);
+    let request = json!({ "lines": [{ "line": 1, "lot": "B" }], "reason": "Typo" });
+    let state = async |node: &TestNode| stock_and_recorded_batch(node, &given).await;
+    assert_eq!(crash_after_each_write(&node, &path, request, state).await, json!([[30], "B"]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_crash_leaves_a_receipt_correction_or_a_close_done_or_not_done() {
     let correction = json!({ "reason": "Typo", "lines": [{ "line": 1, "quantity": 7, "price": "3" }] });
     for (path, body) in

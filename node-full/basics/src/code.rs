@@ -484,6 +484,8 @@ codes! {
     TokenMalformed = "token.malformed" => Unauthenticated,
     TokenRevoked = "token.revoked" => Unauthenticated,
     TokenSignature = "token.signature" => Unauthenticated,
+    NodeStockLateEntry = "node.stock.late-entry" => Conflict,
+    NodeStockNotReversed = "node.stock.not-reversed" => Conflict,
 }
 
 const fn rule_kind(rule: Rule) -> ErrorKind {

@@ -75,7 +75,7 @@ impl<'a> Assignment<'a> {
     }
 
     /// Asks whether the column at `index` holds `field`, and shows its values.
-    fn ask_about(&mut self, index: usize, field: ColumnKind, code: Code) {
+    pub(crate) fn ask_about(&mut self, index: usize, field: ColumnKind, code: Code) {
         let Some(column) = self.columns.get(index) else { return };
         let question = ListError::new(code).with("column", column.name).with("other", field.name());
         self.ask(field, &[index], question.with("found", column.values.examples().join(", ")));
@@ -100,7 +100,8 @@ pub(crate) fn by_headings(assignment: &mut Assignment<'_>, headings: &[String], 
     let is_fit = |test: fn(ColumnKind) -> bool| {
         candidates.iter().any(|own| own.fits() && test(own.field)) || assignment.has(test)
     };
-    let has_product = options.product.is_some() || is_fit(ColumnKind::is_identifier);
+    let has_product =
+        options.product.is_some() || is_fit(|field| field.is_identifier() || field == ColumnKind::OwnCode);
     let has_codes = is_fit(|field| field == ColumnKind::Code);
     // Beside a clear name, a vague one is more likely a remark than a translation.
     let has_name = assignment.has(ColumnKind::is_name)

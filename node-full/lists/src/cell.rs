@@ -38,6 +38,8 @@ pub(crate) struct RawTable {
     pub(crate) sheet_names: Vec<String>,
     /// The zero-based ranges that are merged across rows. Each of their rows has a copy of the value.
     pub(crate) merged: Vec<Dimensions>,
+    /// The numbers of the rows that are hidden, or have a struck-through cell.
+    pub(crate) marked: std::collections::HashSet<u32>,
     /// The guessed text encoding, if the guess is uncertain.
     pub(crate) encoding: Option<&'static str>,
 }

@@ -11,7 +11,7 @@ use crate::{
     options::ListReadOptions,
     quantity,
     sample::{ColumnValues, is_date, is_gtin, is_number, is_pack_code, is_word},
-    stock,
+    stock, terms,
     tidy::tidy,
 };
 
@@ -61,6 +61,9 @@ impl ColumnLayout {
         let mut notes = Vec::new();
         let mut counts_packs = true;
         if heading_row > 0 {
+            if purpose == Purpose::Import {
+                terms::assign(&mut assignment);
+            }
             assign::by_headings(&mut assignment, &headings, options);
             counts_packs = quantity::assign(&mut assignment, &mut notes);
             assign::ask_about_unused(&mut assignment, &headings, options);

@@ -152,6 +152,11 @@ codes! {
     Wide = "list.wide",
     Write = "list.write",
     RecallTable = "list.recall-table",
+    HiddenRow = "list.hidden-row",
+    Lots = "list.lots",
+    NoteExpired = "list.note.expired",
+    NotePrice = "list.note.price",
+    NotePriceKept = "list.note.price-kept",
 }
 
 impl ListError {

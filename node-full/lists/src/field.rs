@@ -48,12 +48,20 @@ pub enum ColumnKind {
     Quantity,
     /// The status of the row's stock. Only usable stock is imported.
     Status,
-    /// A column that is not imported, such as a row number or price.
+    /// A column that is not imported, such as a row number.
     Other,
     /// The unit that the row's quantity counts, such as boxes or tablets.
     Unit,
     /// The store, shelf or ward that has the row's stock.
     Location,
+    /// The medicine's code in the hospital's own system. It also identifies a medicine without a barcode.
+    OwnCode,
+    /// The purchase price of one of the row's units.
+    Cost,
+    /// The selling price of one of the row's units.
+    Price,
+    /// The storage conditions in words, such as `2-8 °C`.
+    Storage,
 }
 
 impl ColumnKind {
@@ -93,7 +101,7 @@ impl ColumnKind {
 
     /// Returns true for a storage temperature, or the time allowed outside it.
     pub(crate) const fn is_limit(self) -> bool {
-        matches!(self.slot(), Self::MinCelsius | Self::MaxCelsius | Self::OutsideMinutes)
+        matches!(self.slot(), Self::MinCelsius | Self::MaxCelsius | Self::OutsideMinutes | Self::Storage)
     }
 
     /// Returns true for a detail of the product, which is read only together with its name.
@@ -106,7 +114,7 @@ impl ColumnKind {
     }
 }
 
-const NAMES: [(ColumnKind, &str); 25] = [
+const NAMES: [(ColumnKind, &str); 29] = [
     (ColumnKind::Code, "code"),
     (ColumnKind::Product, "gtin"),
     (ColumnKind::Pzn, "pzn"),
@@ -130,6 +138,10 @@ const NAMES: [(ColumnKind, &str); 25] = [
     (ColumnKind::Quantity, "quantity"),
     (ColumnKind::Unit, "unit"),
     (ColumnKind::Location, "location"),
+    (ColumnKind::OwnCode, "own-code"),
+    (ColumnKind::Cost, "cost"),
+    (ColumnKind::Price, "price"),
+    (ColumnKind::Storage, "storage"),
     (ColumnKind::Status, "status"),
     (ColumnKind::Other, "ignore"),
 ];

@@ -30,6 +30,7 @@ mod error;
 mod expiry;
 mod field;
 mod heading;
+mod hidden;
 mod judge;
 mod limits;
 mod list;
@@ -53,7 +54,9 @@ mod several;
 mod sheets;
 mod status;
 mod stock;
+mod storage;
 mod strength;
+mod terms;
 mod tidy;
 mod time_of_day;
 mod units;
@@ -85,7 +88,8 @@ pub use quantity::MAX_QUANTITY;
 pub use recall_table::{RecallRow, read_recall_table};
 pub use serial_text::read_serial_text;
 pub use stock::ListedQuantity;
-pub use uploaded::{UploadedCode, UploadedList, uploaded_codes, uploaded_list};
+pub use terms::{ListedPrice, ListedTerms, own_product};
+pub use uploaded::{UploadField, UploadedCode, UploadedList, uploaded_codes, uploaded_list};
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
 
@@ -108,6 +112,7 @@ pub fn read_mapped(bytes: &[u8], options: &ListReadOptions, mapping: &ColumnMapp
         return Ok(MappedList { columns: Vec::new(), heading_row: 0, mapping: ColumnMapping::default(), list });
     }
     let mut table = table(bytes, options)?;
+    hidden::add_rows(bytes, &mut table)?;
     let packing = packing::PackingColumns::take(&mut table)?;
     let layout = ColumnLayout::detect(&mut table, options, mapping, Purpose::Import)?;
     let list = match layout.questions.first() {

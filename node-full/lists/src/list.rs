@@ -16,6 +16,7 @@ use crate::{
     row::{ParsedRow, RowParser},
     several, status,
     stock::{self, ListedQuantity},
+    terms::{ListedPrice, ListedTerms},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
@@ -45,6 +46,8 @@ pub struct ParsedList {
     pub stock: Vec<ListedQuantity>,
     /// The location of each pack that has one, by the index of the pack.
     pub pack_locations: BTreeMap<usize, String>,
+    /// The hospital's own codes, costs and selling prices.
+    pub terms: ListedTerms,
     /// One error for each invalid row, up to a thousand.
     pub faults: Vec<ListError>,
     /// Total number of invalid rows.
@@ -184,14 +187,39 @@ impl ListBuilder<'_> {
         let columns = self.parser.columns;
         let (has_serial, location) = (row.serial.is_some(), stock::text(columns, record, ColumnKind::Location)?);
         let unit = stock::text(columns, record, ColumnKind::Unit)?;
+        let unit = unit.or_else(|| Some(self.quantities.as_ref()?.unit()?.to_owned()));
+        if let Some(text) =
+            stock::text(columns, record, ColumnKind::Lot)?.filter(|it| packs > 0 && several::has_lots(it))
+        {
+            return Err(ListError::new(Code::Lots).with("found", text));
+        }
+        let own_code = self.parser.own_code(record)?;
+        let code = row.product.clone();
         let lot = self.list.add(record.number, row, if columns.counts_packs { packs } else { 0 }, &mut self.indexes)?;
+        let product = self.indexes.products.get(&code).copied();
+        if let Some((product, code)) = product.zip(own_code) {
+            self.list.terms.own_codes.entry(product).or_default().insert(code);
+        }
+        self.add_prices(record, [product, lot], if has_serial { (1, None) } else { (packs, unit.as_deref()) });
         if has_serial {
             self.locations.extend(location.map(|location| (record.number, location)));
         } else if let Some(lot) = lot.filter(|_| packs > 0) {
-            let unit = unit.or_else(|| Some(self.quantities.as_ref()?.unit()?.to_owned()));
             self.add_stock(ListedQuantity { row: record.number, lot, quantity: packs, unit, location })?;
         }
         Ok(())
+    }
+
+    /// Adds a row's selling price to its product, and its cost to its lot. An unreadable one is a note.
+    fn add_prices(&mut self, record: &RawRow, [product, lot]: [Option<usize>; 2], quantity: (u64, Option<&str>)) {
+        for (field, index) in [(ColumnKind::Price, product), (ColumnKind::Cost, lot)] {
+            let terms = &mut self.list.terms;
+            let all = if field == ColumnKind::Price { &mut terms.prices } else { &mut terms.costs };
+            match (ListedPrice::read(self.parser.columns, record, field, quantity), index) {
+                (Ok(Some(price)), Some(index)) => price.add_to(all.entry(index).or_default()),
+                (Err(note), _) => self.list.note(note),
+                _ => {}
+            }
+        }
     }
 
     /// Adds a quantity to that of an earlier row with the same lot, unit and location, or else as a new entry.
@@ -229,7 +257,13 @@ impl ParsedList {
             split_packs: 0,
             locations: HashMap::new(),
         };
-        rows.iter().try_for_each(|record| builder.add_record(record))?;
+        for record in rows {
+            if table.marked.contains(&record.number) {
+                builder.list.reject_row(ListError::new(Code::HiddenRow).in_row(record.number));
+            } else {
+                builder.add_record(record)?;
+            }
+        }
         let mut list = builder.list;
         list.remove_duplicates();
         let located = |(index, pack): (usize, &ListedPack)| Some((index, builder.locations.get(&pack.row)?.clone()));

@@ -51,7 +51,8 @@ impl MergedQuantities {
 fn is_same_stock(first: &RawRow, row: &RawRow, columns: &ColumnLayout) -> bool {
     use ColumnKind::{Expiry, Location, Lot, Status, Unit};
     columns.fields.iter().zip(&row.cells).enumerate().all(|(index, (field, cell))| {
-        let identifies_stock = field.is_identifier() || matches!(field, Lot | Expiry | Unit | Location | Status);
+        let identifies_stock =
+            field.is_identifier() || matches!(field, ColumnKind::OwnCode | Lot | Expiry | Unit | Location | Status);
         !identifies_stock || cell.is_empty() || first.cells.get(index) == Some(cell)
     })
 }

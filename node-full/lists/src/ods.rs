@@ -67,7 +67,7 @@ struct Content {
     /// Each sheet's name, and whether it is visible.
     names: Vec<(String, bool)>,
     sheets: Vec<RawTable>,
-    /// The name of the last style, and the names of the styles that hide a sheet.
+    /// The name of the last style, and the names of the styles that hide a sheet or strike text through.
     style: String,
     hidden_styles: HashSet<String>,
     /// The open sheet's filled cells with their positions, and its merged ranges.
@@ -75,6 +75,8 @@ struct Content {
     merged: Vec<Dimensions>,
     position: (u32, u32),
     row_repeats: u32,
+    is_row_marked: bool,
+    marked: HashSet<u32>,
     /// The number of non-empty rows in the open sheet.
     filled_rows: usize,
     /// The index in `cells` at which the open row starts.
@@ -115,6 +117,11 @@ impl Content {
             ("table-properties", None) if attribute(tag, "table:display")?.as_deref() == Some("false") => {
                 self.hidden_styles.insert(mem::take(&mut self.style));
             }
+            ("text-properties", None)
+                if attribute(tag, "style:text-line-through-style")?.is_some_and(|it| it != "none") =>
+            {
+                self.hidden_styles.insert(mem::take(&mut self.style));
+            }
             ("table", None) => {
                 let is_hidden =
                     attribute(tag, "table:style-name")?.is_some_and(|own| self.hidden_styles.contains(&own));
@@ -123,6 +130,7 @@ impl Content {
                 self.filled_rows = 0;
             }
             ("table-row", None) => {
+                self.is_row_marked = attribute(tag, "table:visibility")?.is_some_and(|it| it != "visible");
                 (self.row_repeats, self.row_start) = (count(tag, "table:number-rows-repeated")?, self.cells.len());
             }
             ("table-cell" | "covered-table-cell", None) => self.open_cell(tag)?,
@@ -138,6 +146,8 @@ impl Content {
         if rows > 1 {
             self.merged.push(Dimensions::new(self.position, (row.saturating_add(rows - 1), column)));
         }
+        self.is_row_marked |= attribute(tag, "table:style-name")?.is_some_and(|own| self.hidden_styles.contains(&own))
+            && attribute(tag, "office:value-type")?.is_some();
         self.cell = Some(OpenCell {
             repeats: count(tag, "table:number-columns-repeated")?,
             number: attribute(tag, "office:value")?.map(|text| text.parse().map_err(damaged)).transpose()?,
@@ -167,7 +177,7 @@ impl Content {
             ("table", None) => {
                 let mut rows = SheetRows::new(mem::take(&mut self.merged));
                 self.cells.drain(..).try_for_each(|(position, cell)| rows.add(position, cell, budget))?;
-                self.sheets.push(rows.finish(budget)?);
+                self.sheets.push(RawTable { marked: mem::take(&mut self.marked), ..rows.finish(budget)? });
             }
             _ => {}
         }
@@ -200,6 +210,9 @@ impl Content {
             return Err(ListError::new(Code::Rows).with("most", budget.limits.rows));
         }
         require(cells.len().saturating_mul(self.row_repeats as usize), budget.limits.cells)?;
+        if self.is_row_marked {
+            self.marked.extend((first..self.position.0).map(|row| row + 1));
+        }
         let mut copies = (first..self.position.0).skip(1).flat_map(|row| iter::repeat(row).zip(&cells));
         copies.try_for_each(|(row, ((_, column), cell))| self.add((row, *column), cell, budget))
     }

@@ -10,7 +10,8 @@ use crate::{
     options::ListReadOptions,
     sample::{has_chinese, is_number},
     scan::{self, ScannedCode},
-    strength,
+    storage, strength,
+    terms::own_product,
     units::{self, TemperatureScale, decicelsius},
     value::{self, product_text},
 };
@@ -82,7 +83,11 @@ impl RowParser<'_> {
     }
 
     fn product(&self, record: &RawRow, code: Option<&ScannedCode>) -> Result<ProductCode> {
-        let gtin = self.value(record, ColumnKind::Product, value::product)?;
+        let has_none =
+            |cell: &Cell| self.columns.find(ColumnKind::OwnCode).is_some() && NO_CODE.contains(&&*cell.display_text());
+        let gtin = self
+            .value(record, ColumnKind::Product, |cell| (!has_none(cell)).then(|| value::product(cell)).transpose())?
+            .flatten();
         let pzn = self.value(record, ColumnKind::Pzn, value::pzn)?;
         let from_code = code.map(|code| code.product.clone());
         // A Chinese trace code contains its own product code, which differs from the retail barcode in the product
@@ -92,7 +97,15 @@ impl RowParser<'_> {
             (own, _) => own,
         };
         let found = reconcile(self.columns.name(ColumnKind::Product), own, from_code, product_text)?;
-        found.or_else(|| self.options.product.clone()).ok_or_else(|| ListError::new(Code::NoProduct))
+        if let Some(product) = found.or_else(|| self.options.product.clone()) {
+            return Ok(product);
+        }
+        let own = self.own_code(record)?.ok_or_else(|| ListError::new(Code::NoProduct))?;
+        own_product(&own)
+    }
+
+    pub(crate) fn own_code(&self, record: &RawRow) -> Result<Option<String>> {
+        self.value(record, ColumnKind::OwnCode, |cell| text(cell).and_then(|_| value::code_text(cell)))
     }
 
     /// Parses the product's names and details, if the row has a name.
@@ -146,7 +159,8 @@ impl RowParser<'_> {
         })?;
         let min = either(ColumnKind::MinCelsius, ColumnKind::MinFahrenheit)?;
         let max = either(ColumnKind::MaxCelsius, ColumnKind::MaxFahrenheit)?;
-        Ok(min.zip(max).map(|(min_decicelsius, max_decicelsius)| StorageLimits {
+        let in_words = self.value(record, ColumnKind::Storage, |cell| Ok(storage::range(&cell.display_text())))?;
+        Ok(min.zip(max).or(in_words.flatten()).map(|(min_decicelsius, max_decicelsius)| StorageLimits {
             min_decicelsius,
             max_decicelsius,
             cumulative_minutes: minutes.unwrap_or_default(),
@@ -200,6 +214,9 @@ pub(crate) fn text(cell: &Cell) -> Result<String> {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     if line.len() > MAX_TEXT_BYTES { Err(ListError::new(Code::Text).with("found", line)) } else { Ok(line) }
 }
+
+/// The texts that stand in for a missing barcode.
+const NO_CODE: [&str; 6] = ["无", "无条码", "-", "/", "—", "none"];
 
 /// Maximum length of a product information field, in bytes.
 pub(crate) const MAX_TEXT_BYTES: usize = 200;

@@ -1,4 +1,4 @@
-//! Recognizes several serials or pack codes in one cell.
+//! Recognizes several serials, pack codes or batches in one cell.
 
 use crate::{
     error::{Code, ListError, Result},
@@ -46,6 +46,15 @@ pub(crate) fn serials(text: &str, quantity: Option<u64>) -> Result<Option<Vec<&s
         }
         _ => Ok(None),
     }
+}
+
+/// Returns true for two batch numbers in one cell, such as `240101/240102`.
+pub(crate) fn has_lots(text: &str) -> bool {
+    let parts = parts(text, |c| is_separator(c) || "+&".contains(c));
+    let is_lot = |part: &&str| part.len() >= 4 && part.contains(|c: char| c.is_ascii_digit());
+    let is_alike =
+        |one: &str, other: &str| one.len() == other.len() && (one.len() > 4 || one.get(..2) == other.get(..2));
+    matches!(parts[..], [one, other, ..] if parts.iter().all(is_lot) && (is_alike(one, other) || text.contains([',', ';'])))
 }
 
 fn parts(text: &str, is_separator: fn(char) -> bool) -> Vec<&str> {

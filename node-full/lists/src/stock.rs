@@ -1,11 +1,11 @@
 //! The unit and location columns. Their texts are passed on as typed, because only the node knows pack sizes and wards.
 
 use crate::{
-    assign::Assignment,
+    assign::{Assignment, Column},
     cell::RawRow,
     columns::ColumnLayout,
     error::{Code, ListError, Result},
-    heading::ColumnKind,
+    heading::{ColumnKind, bracketed},
     quantity::has_heading,
     row,
 };
@@ -29,10 +29,25 @@ pub struct ListedQuantity {
 /// Assigns the unit column if the list has quantities, and the location column if it has any stock.
 pub(crate) fn assign(assignment: &mut Assignment<'_>) {
     if assignment.has(|field| field == ColumnKind::Quantity) {
-        assign_clearest(assignment, ColumnKind::Unit, &UNIT_HEADINGS);
+        assign_unit(assignment);
     }
     if assignment.has(|field| matches!(field, ColumnKind::Quantity | ColumnKind::Serial | ColumnKind::Code)) {
         assign_clearest(assignment, ColumnKind::Location, &LOCATION_HEADINGS);
+    }
+}
+
+/// A column such as 最小单位 may describe the medicine instead of the quantity, so it is a question.
+fn assign_unit(assignment: &mut Assignment<'_>) {
+    assign_clearest(assignment, ColumnKind::Unit, &UNIT_HEADINGS);
+    let is_stated =
+        |column: &Column<'_>| column.answer == Some(Ok(ColumnKind::Quantity)) && bracketed(column.name).is_some();
+    let unclear =
+        assignment.free().find(|(_, it)| !it.values.is_empty() && has_heading(it.name, &UNCLEAR_UNIT_HEADINGS));
+    if let Some((index, _)) = unclear
+        && !assignment.has(|field| field == ColumnKind::Unit)
+        && !assignment.columns.iter().any(is_stated)
+    {
+        assignment.ask_about(index, ColumnKind::Unit, Code::ColumnUnused);
     }
 }
 
@@ -44,7 +59,7 @@ pub(crate) fn text(columns: &ColumnLayout, record: &RawRow, field: ColumnKind) -
 }
 
 /// Gives `field` to a column of the first group of headings that has one. Asks if that group's columns differ.
-fn assign_clearest(assignment: &mut Assignment<'_>, field: ColumnKind, groups: &[&[&str]]) {
+pub(crate) fn assign_clearest(assignment: &mut Assignment<'_>, field: ColumnKind, groups: &[&[&str]]) {
     if assignment.columns.iter().any(|column| column.answer == Some(Ok(field))) {
         return;
     }
@@ -71,6 +86,8 @@ pub(crate) const UNIT_HEADINGS: [&[&str]; 2] = [
     &["stockunit", "quantityunit", "qtyunit", "库存单位", "数量单位"],
     &["unit", "uom", "unitofmeasure", "单位", "计量单位"],
 ];
+const UNCLEAR_UNIT_HEADINGS: [&str; 7] =
+    ["baseunit", "issueunit", "最小单位", "基本单位", "发药单位", "药房单位", "拆零单位"];
 
 /// Headings of wards, then stores, then places in a store. A shelf (货位) is never a ward, so its column is not used.
 const LOCATION_HEADINGS: [&[&str]; 4] = [

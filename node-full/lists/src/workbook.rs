@@ -13,7 +13,7 @@ use crate::{
 };
 use calamine::{DataRef, DataType, Dimensions, ExcelDateTime, Reader, SheetType, SheetVisible, Style, Xlsx, XlsxError};
 use medproof_core::identity::Day;
-use std::{io::Cursor, mem};
+use std::{collections::HashSet, io::Cursor, mem};
 
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
@@ -40,10 +40,14 @@ fn damaged(cause: XlsxError) -> ListError {
 fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut TableSizeBudget) -> Result<RawTable> {
     let mut rows = SheetRows::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
     let mut reader = workbook.worksheet_cells_reader(sheet).map_err(damaged)?;
+    let mut marked = HashSet::new();
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
-        rows.add_data(cell.get_position(), cell.get_value(), number_format(reader.styles().get(style)), budget)?;
+        let style = reader.styles().get(style);
+        let is_struck = style.and_then(|it| it.font.as_ref()).is_some_and(|font| font.strikethrough);
+        marked.extend((is_struck && !cell.get_value().is_empty()).then(|| cell.get_position().0.saturating_add(1)));
+        rows.add_data(cell.get_position(), cell.get_value(), number_format(style), budget)?;
     }
-    rows.finish(budget)
+    Ok(RawTable { marked, ..rows.finish(budget)? })
 }
 
 /// A builder for the rows of a sheet, which takes cells in row order.

@@ -16,7 +16,7 @@ use crate::{
 use calamine::{CellErrorType, DataRef, Dimensions, ExcelDateTime, ExcelDateTimeType};
 use cfb::CompoundFile;
 use std::{
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     io::{Cursor, Read},
 };
 
@@ -46,8 +46,10 @@ struct Globals {
     strings: Vec<String>,
     /// Each number format by its ID, and whether it shows a date.
     formats: HashMap<u16, (String, bool)>,
-    /// The number format ID of each style.
-    styles: Vec<u16>,
+    /// The font and the number format ID of each style.
+    styles: Vec<(u16, u16)>,
+    /// Whether each font strikes text through.
+    fonts: Vec<bool>,
     is_1904: bool,
 }
 
@@ -64,7 +66,8 @@ impl Globals {
                 FILE_PASS => return Err(ListError::new(Code::Old)),
                 DATE_1904 => globals.is_1904 = record.u16()? == 1,
                 FORMAT => globals.add_format(&mut record)?,
-                XF => globals.styles.push(record.u16().and_then(|_font| record.u16())?),
+                XF => globals.styles.push((record.u16()?, record.u16()?)),
+                FONT => globals.fonts.push(record.data.get(2).is_some_and(|flags| flags & 8 != 0)),
                 BOUND_SHEET => globals.add_sheet(&mut record)?,
                 SST => globals.add_strings(&mut record)?,
                 EOF => return Ok(globals),
@@ -112,6 +115,7 @@ impl Globals {
 
     fn read_sheet(&self, mut stream: &[u8], budget: &mut TableSizeBudget) -> Result<RawTable> {
         let (mut cells, mut merged, mut depth) = (Vec::new(), Vec::new(), 0_usize);
+        let mut marked = HashSet::new();
         loop {
             let mut record = Record::take(&mut stream)?;
             match record.kind {
@@ -126,7 +130,10 @@ impl Globals {
                         merged.push(Dimensions::new((rows.0, columns.0), (rows.1, columns.1)));
                     }
                 }
-                _ => self.add_cells(&mut record, &mut cells)?,
+                ROW if record.data.get(12).is_some_and(|flags| flags & 0x20 != 0) => {
+                    marked.extend([u32::from(record.u16()?) + 1])
+                }
+                _ => self.add_cells(&mut record, &mut cells, &mut marked)?,
             }
             require(merged.len(), MAX_DEFINITIONS)?;
             require(cells.len(), budget.limits.cells)?;
@@ -134,10 +141,15 @@ impl Globals {
         cells.sort_by_key(|(position, ..)| *position);
         let mut rows = SheetRows::new(merged);
         cells.into_iter().try_for_each(|(position, data, format)| rows.add_data(position, &data, format, budget))?;
-        rows.finish(budget)
+        Ok(RawTable { marked, ..rows.finish(budget)? })
     }
 
-    fn add_cells<'a>(&'a self, record: &mut Record<'_>, cells: &mut Vec<SheetCell<'a>>) -> Result {
+    fn add_cells<'a>(
+        &'a self,
+        record: &mut Record<'_>,
+        cells: &mut Vec<SheetCell<'a>>,
+        marked: &mut HashSet<u32>,
+    ) -> Result {
         if record.kind == STRING {
             // This is the result of the formula in the cell before.
             let text = record.u16().and_then(|len| record.string(len))?;
@@ -149,7 +161,11 @@ impl Globals {
         let (row, first) = record.pair()?;
         let count = if record.kind == MUL_RK { record.data.len() / 6 } else { 1 };
         for column in (first..).take(count) {
-            let (format, is_date) = self.format(record.u16()?);
+            let style = record.u16()?;
+            // There is no font 4 (section 2.5.129).
+            let font = self.styles.get(usize::from(style)).map_or(0, |(font, _)| font - u16::from(*font > 4));
+            marked.extend((self.fonts.get(usize::from(font)) == Some(&true)).then_some(row + 1));
+            let (format, is_date) = self.format(style);
             let data = match self.value(record)? {
                 DataRef::Float(days) if is_date && (0.0..MAX_DATE).contains(&days) => {
                     DataRef::DateTime(ExcelDateTime::new(days, ExcelDateTimeType::DateTime, self.is_1904))
@@ -184,7 +200,7 @@ impl Globals {
 
     /// Returns a style's number format, and whether it shows a date.
     fn format(&self, style: u16) -> (&str, bool) {
-        let id = self.styles.get(usize::from(style)).copied().unwrap_or_default();
+        let (_, id) = self.styles.get(usize::from(style)).copied().unwrap_or_default();
         let built_in = built_in_format(id.into());
         self.formats.get(&id).map_or((built_in, !built_in.is_empty()), |(format, is_date)| (format, *is_date))
     }
@@ -300,6 +316,8 @@ const CONTINUE: u16 = 0x003c;
 const BOUND_SHEET: u16 = 0x0085;
 const MUL_RK: u16 = 0x00bd;
 const RICH_LABEL: u16 = 0x00d6;
+const FONT: u16 = 0x0031;
+const ROW: u16 = 0x0208;
 const XF: u16 = 0x00e0;
 const MERGE_CELLS: u16 = 0x00e5;
 const SST: u16 = 0x00fc;

@@ -91,3 +91,56 @@ fn tablets_in_a_number_format_are_not_packs() {
         assert_eq!((list.stock.len(), list.refused_rows), (lines, 1 - lines), "{format}");
     }
 }
+
+#[test]
+fn hidden_and_struck_through_rows_are_refused() {
+    let rows = ["GTIN", "09504000059101", "09504000059118", "09504000059149"];
+    let mut workbook = Workbook::new();
+    let sheet = workbook.add_worksheet().write_column(0, 0, rows).unwrap().set_row_hidden(1).unwrap();
+    sheet.set_cell_format(2, 0, &Format::new().set_font_strikethrough()).unwrap();
+    let styles = [0, 1].map(|it| [record(0x31, &[&[0, 0, 8 * it, 0]]), record(0xe0, &[&[it, 0, 0, 0]])].concat());
+    let labels = (0..).zip(rows).flat_map(|(row, text)| {
+        record(0x204, &[&[row, 0, 0, 0, u8::from(row == 2), 0, text.len() as u8, 0, 0], text.as_bytes()])
+    });
+    let old = xls(&styles.concat(), &Vec::from_iter(labels.chain(record(0x208, &[&[1], &[0; 11], &[0x20, 0, 0, 0]]))));
+    let marks = [("visible", ""), ("filter", ""), ("visible", "s"), ("visible", "")];
+    let open = rows.iter().zip(marks).map(|(text, (visibility, style))| {
+        let cell =
+            format!("<table-cell table:style-name='{style}' office:value-type='string'><p>{text}</p></table-cell>");
+        format!("<table-row table:visibility='{visibility}'>{cell}</table-row>")
+    });
+    let style = "<style style:name='s'><text-properties style:text-line-through-style='solid'/></style>";
+    for file in [
+        workbook.save_to_buffer().unwrap(),
+        old,
+        ods(format!("{style}<table>{}</table>", String::from_iter(open)).as_bytes()),
+    ] {
+        let list = read(&file, &Default::default()).unwrap();
+        assert_eq!(
+            Vec::from_iter(list.faults.iter().map(|it| (it.code().as_str(), it.row().unwrap()))),
+            [2, 3].map(|row| ("list.hidden-row", row))
+        );
+    }
+}
+
+#[test]
+fn two_batches_an_unclear_unit_and_an_unclear_price_are_not_guessed() {
+    let list = |heading, lot, cell| {
+        read(format!("GTIN\tLot\tQty\t{heading}\n09504000059101\t{lot}\t9\t{cell}\n").as_bytes(), &Default::default())
+    };
+    for (lot, refused) in [("240101/240102", 1), ("A2401,B24015", 1), ("2401/3", 0), ("AB12/2024", 0)] {
+        assert_eq!(list("Cost", lot, "1").unwrap().refused_rows, refused, "{lot}");
+    }
+    assert_eq!(list("最小单位", "A1", "袋").unwrap_err().value("column"), Some("最小单位"));
+    for (text, amount) in [
+        ("¥1,200.50", Some(12_005_000)),
+        ("１２。５", Some(125_000)),
+        ("1,5", Some(15_000)),
+        ("1,200", None),
+        ("-3", None),
+    ] {
+        let list = list("进价", "A1", text).unwrap();
+        assert_eq!(list.terms.costs.get(&0).map(|it| it[0].amount), amount, "{text}");
+        assert_eq!(list.notes.iter().any(|it| it.code().as_str() == "list.note.price"), amount.is_none());
+    }
+}

@@ -11,6 +11,7 @@
 use crate::{
     AccessAction, AccessContext, DispensingNotes, FhirResource, FhirResourceType, PAGE, PatientRecordStore, ResourceId,
     damaged,
+    lot::POSSIBLE_BATCH,
     seal::RowSecret,
     storage::ResourceMeta,
     tables::{EpochSealed, METADATA, RecordTransaction},
@@ -176,6 +177,22 @@ impl PatientRecordStore {
                 self.write(storage, context, (link.record, next), with_batch(&newest, lot, expiry)?)?;
             }
             Ok(())
+        })
+    }
+
+    /// Notes in the record that the patient may have got `lot` instead, so that a recall of either finds them.
+    pub fn add_possible_batch(&self, context: AccessContext<'_>, key: &DispensingKey, lot: &str) -> Result {
+        self.transaction(|storage| {
+            let Some(link) = storage.read_link(key)? else { return Ok(()) };
+            let (newest, next) = storage.revision(context, link.record)?;
+            if newest.possible_lots().any(|known| known == lot) {
+                return Ok(());
+            }
+            let Ok(Value::Object(mut members)) = serde_json::from_str(newest.text()) else { return Err(damaged()) };
+            let extensions = members.entry("extension").or_insert_with(|| json!([])).as_array_mut();
+            extensions.ok_or_else(damaged)?.push(json!({ "url": POSSIBLE_BATCH, "valueString": lot }));
+            let resource = FhirResource::stored(newest.kind(), &Value::Object(members).to_string())?;
+            self.write(storage, context, (link.record, next), resource).map(drop)
         })
     }
 

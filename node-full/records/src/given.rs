@@ -31,9 +31,21 @@ pub struct GivenBatch {
     pub names: Vec<String>,
     /// The expiry date, as the record states it.
     pub expiry: Option<String>,
+    /// The other batch numbers that a correction could not rule out.
+    pub possible_lots: Vec<String>,
 }
 
 impl GivenBatch {
+    /// Describes the dose under each of its other possible batches.
+    pub fn alternatives(&self) -> impl Iterator<Item = Self> {
+        self.possible_lots.iter().map(|lot| Self {
+            lot: lot.clone(),
+            expiry: None,
+            possible_lots: Vec::new(),
+            ..self.clone()
+        })
+    }
+
     /// Returns the keys of the medicine's names and NDCs.
     pub fn medicine_keys(&self) -> Vec<String> {
         let names = self.names.iter().flat_map(|name| medicine_keys::of_name(name));
@@ -188,7 +200,8 @@ impl FhirResource {
             keys.extend(given.medicine_keys());
             keys.extend(self.medicine().is_none().then(|| given.statement_key()));
         }
-        keys.into_iter().map(|key| RecordTag::Medicine(key, LotKey::new(&given.lot))).collect()
+        let lots: BTreeSet<_> = given.possible_lots.iter().chain([&given.lot]).collect();
+        keys.iter().flat_map(|key| lots.iter().map(|lot| RecordTag::Medicine(key.clone(), LotKey::new(lot)))).collect()
     }
 
     fn is_dose(&self) -> bool {
@@ -205,6 +218,7 @@ impl FhirResource {
             other_codes: others.map(|(system, code)| (system.into(), code.into())).collect(),
             lot: Vec::from_iter(values(is_lot).map(without_expiry).collect::<BTreeSet<_>>()).join(","),
             identifiers: values(|path| path.contains("identifier[") && path.ends_with("].value")).collect(),
+            possible_lots: self.possible_lots().map(String::from).collect(),
             names: values(is_name).collect(),
             expiry: values(|path| path.ends_with("expirationDate")).next(),
             ..GivenBatch::default()

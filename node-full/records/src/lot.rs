@@ -229,7 +229,13 @@ impl FhirResource {
     /// medication's own lot number is not used, because it may be corrected later.
     pub(crate) fn lot_tags(&self) -> impl Iterator<Item = RecordTag> {
         let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| lot_tag(&element.value));
-        lots.chain(self.medicine().map(RecordTag::Medication))
+        lots.chain(self.possible_lots().map(lot_tag)).chain(self.medicine().map(RecordTag::Medication))
+    }
+
+    /// Lists the other batch numbers that a correction could not rule out.
+    pub(crate) fn possible_lots(&self) -> impl Iterator<Item = &str> {
+        let urls = self.elements().filter(|element| element.value == POSSIBLE_BATCH);
+        urls.filter_map(|url| self.value(&url.path.replace(".url", ".valueString")))
     }
 
     /// Builds the Bloom filter of the same facts, by which earlier releases find the record.
@@ -251,9 +257,13 @@ impl FhirResource {
         let codings = || self.elements().filter(|element| element.path.contains("oding["));
         let has_code = codings().any(|element| element.path.ends_with("].code") && is_known(&element.value));
         let has_other = codings().any(|element| element.path.ends_with("].system") && is_pack_system(&element.value));
-        self.has_lot(batch.lot) && (batch.codes.is_empty() || has_code || !has_other)
+        (self.has_lot(batch.lot) || self.possible_lots().any(|lot| is_same_lot(lot, batch.lot)))
+            && (batch.codes.is_empty() || has_code || !has_other)
     }
 }
+
+/// The URL of the extension with a batch that the patient may have got.
+pub(crate) const POSSIBLE_BATCH: &str = "urn:medproof:possible-batch";
 
 /// The kinds of record that say a patient received a medicine.
 const GIVEN: [FhirResourceType; 2] = [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];

@@ -255,7 +255,9 @@ impl Services {
         let booking = booking::StocktakeBooking(self.submitter());
         let boxes = Identification(self.submitter());
         let corrections = BatchCorrection::new(self.submitter(), &self.records);
+        let reversals = medproof_pharmacy::workflows::corrections::scanned::LineReversal(self.submitter());
         tokio::join!(
+            job::resume_all(db, &reversals),
             job::resume_all(db, &receiving),
             job::resume_all(db, &booking),
             job::resume_all(db, &boxes),

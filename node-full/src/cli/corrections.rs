@@ -167,3 +167,42 @@ fn values(change: MedicineChange) -> String {
     let texts = texts.into_iter().chain([info.approval_number, info.atc]).chain(limits);
     texts.filter(|text| !text.is_empty()).collect::<Vec<_>>().join(" · ")
 }
+
+/// The real time of something that is entered from paper.
+#[derive(Clone, Debug, Args)]
+pub(super) struct LateArgs {
+    /// Make it a late entry of this time, `YYYY-MM-DD HH:MM`.
+    #[arg(long, value_name = "TIME", requires = "late_reason")]
+    happened_at: Option<String>,
+    /// The reason for the late entry.
+    #[arg(long, value_name = "REASON", requires = "happened_at")]
+    late_reason: Option<String>,
+}
+
+impl LateArgs {
+    pub(super) fn query(&self) -> Vec<(&str, &str)> {
+        let values = [("happened_at", &self.happened_at), ("late_reason", &self.late_reason)];
+        values.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?))).collect()
+    }
+}
+
+/// A counted batch with a wrong pack size.
+#[derive(Debug, Args, serde::Serialize)]
+pub(crate) struct ConvertArgs {
+    /// The medicine's code.
+    #[arg(long)]
+    product: String,
+    /// The batch number.
+    #[arg(long)]
+    lot: String,
+    /// The reason for the correction.
+    #[arg(long)]
+    reason: String,
+}
+
+impl ConvertArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let view = node.post("/v1/stock/convert", &[], &self)?;
+        Ok(CommandOutput::lines(vec![context.output.phrase("done.convert", &[("lot", &self.lot)])], view))
+    }
+}

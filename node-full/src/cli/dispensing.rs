@@ -47,10 +47,12 @@ pub(crate) struct DispenseArgs {
     /// The number of this dispensing in the hospital's own system.
     #[arg(long, value_name = "NUMBER")]
     reference: Option<String>,
+    #[command(flatten)]
+    late: super::corrections::LateArgs,
 }
 
 impl DispenseArgs {
-    pub(super) fn request(self) -> DispenseRequest {
+    fn request(self) -> DispenseRequest {
         let Self {
             patient,
             batch,
@@ -61,6 +63,7 @@ impl DispenseArgs {
             prescription,
             override_reason,
             reference,
+            ..
         } = self;
         let BatchArgs { scan, product, lot } = batch;
         let (code, quantity) = (scan.unwrap_or_default(), quantity.given());
@@ -91,12 +94,10 @@ pub(super) fn hint(output: &Printer, refusal: &Value) -> Option<String> {
 }
 
 /// Dispenses to a patient, and prints the reference of the resulting FHIR record.
-pub(super) fn dispense(
-    context: &CommandContext,
-    node: &NodeClient,
-    request: &DispenseRequest,
-) -> Result<CommandOutput> {
-    let (output, response) = (&context.output, node.post("/v1/dispensings", &[], request)?);
+pub(super) fn dispense(context: &CommandContext, node: &NodeClient, args: DispenseArgs) -> Result<CommandOutput> {
+    let late = args.late.clone();
+    let request = &args.request();
+    let (output, response) = (&context.output, node.post("/v1/dispensings", &late.query(), request)?);
     let DispensingRecord { record, record_type, ledger, quantity, counted, prescription_check, .. } = typed(&response)?;
     let kind = record_type.as_deref().unwrap_or("MedicationDispense");
     if !output.is_json() {

@@ -29,7 +29,12 @@ use std::{
 #[derive(Debug, Subcommand)]
 pub(crate) enum GoodsInCommand {
     /// Receive packs, cases and stock without serials. If one line has a problem, nothing is received.
-    Receive(Box<DeliveryArgs>),
+    Receive {
+        #[command(flatten)]
+        delivery: Box<DeliveryArgs>,
+        #[command(flatten)]
+        late: super::corrections::LateArgs,
+    },
     /// Show what receiving would do, and which details are missing.
     Check(Box<DeliveryArgs>),
     /// Show a goods receipt with its lines and corrections.
@@ -37,7 +42,7 @@ pub(crate) enum GoodsInCommand {
         /// The receipt's number.
         number: u64,
     },
-    /// Reverse a goods receipt, or correct its quantities, costs or supplier.
+    /// Reverse a goods receipt, or correct its quantities, batches, costs or supplier.
     Correct(ReceiptCorrectionArgs),
     /// List goods receipts, newest first.
     List {
@@ -111,7 +116,9 @@ impl GoodsInCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
-            Self::Receive(args) => receive(context, &node, &args.into_delivery(context, &node)?),
+            Self::Receive { delivery, late } => {
+                receive(context, &node, &delivery.into_delivery(context, &node)?, &late.query())
+            }
             Self::Check(args) => check(&context.output, &node, &args.into_delivery(context, &node)?),
             Self::Show { number } => receipt::show(context, &node, number),
             Self::Correct(args) => args.perform(context, &node),
@@ -185,9 +192,14 @@ fn require_one_medicine(node: &NodeClient, delivery: &NewDelivery) -> Result<()>
     if products.len() > 1 { Err(CommandError::from(NodeError::new(Code::CliOneMedicine))) } else { Ok(()) }
 }
 
-fn receive(context: &CommandContext, node: &NodeClient, delivery: &NewDelivery) -> Result<CommandOutput> {
+fn receive(
+    context: &CommandContext,
+    node: &NodeClient,
+    delivery: &NewDelivery,
+    query: &[(&str, &str)],
+) -> Result<CommandOutput> {
     let codes: Vec<String> = delivery.lines.iter().map(|line| line.code.clone()).collect();
-    let view = with_scans(node.post("/v1/goods-in", &[], delivery), &codes)?;
+    let view = with_scans(node.post("/v1/goods-in", query, delivery), &codes)?;
     let (receipt, output, labels) = (typed::<GoodsReceipt>(&view)?, &context.output, DisplayNameResolver::new(context));
     let rows = receipt.lines.into_iter().map(|line| {
         let units = line.units_per_pack.map(|units| units.to_string()).unwrap_or_default();

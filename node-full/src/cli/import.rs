@@ -56,6 +56,9 @@ pub(crate) struct ImportCommand {
     /// Whose goods the new medicines are; by default, a row that names another manufacturer is outside stock.
     #[arg(long, value_enum)]
     goods: Option<GoodsOrigin>,
+    /// Whether the goods are opening stock, or else purchases; by default, a list with quantities is opening stock.
+    #[arg(long, value_name = "true|false")]
+    opening: Option<bool>,
 }
 
 /// Defaults for values that a list omits.
@@ -114,6 +117,9 @@ impl ImportCommand {
         self.columns.save(&node, &layout, &context.output)?;
         let mut total = ImportTotals { layout: Some(layout), ..ImportTotals::from_list(&list, &context.output) };
         let goods = self.goods.map(|goods| ("goods", if goods == GoodsOrigin::Own { "own" } else { "outside" }));
+        let opening = self.opening.or_else(|| (!list.stock.is_empty() && parts.len() > 1).then_some(true));
+        let goods =
+            Vec::from_iter(goods.into_iter().chain(opening.map(|it| ("opening", if it { "true" } else { "false" }))));
         let most = MAX_LINES.to_string();
         for_each_part(&parts, |part| {
             let answer =
@@ -122,7 +128,7 @@ impl ImportCommand {
             Ok(())
         })?;
         let has_new = total.products.new + total.lots.new + total.packs.new + total.stock.batches.new > 0;
-        let has_new = has_new || total.cases.new > 0;
+        let has_new = has_new || total.cases.new + total.stock.prices + total.stock.own_codes > 0;
         let can_proceed = total.refused_rows == 0 || self.proceed;
         if self.dry_run || !has_new || !can_proceed {
             let exit = u8::from(!can_proceed);
@@ -223,13 +229,16 @@ impl ImportTotals {
         self.stock.packs += stock.packs;
         self.stock.outside_products += stock.outside_products;
         self.stock.own_products += stock.own_products;
+        self.stock.is_opening |= stock.is_opening;
+        self.stock.prices += stock.prices;
+        self.stock.own_codes += stock.own_codes;
         self.stock.rows.extend(stock.rows);
         self.stock.rows.truncate(MAX_LINES);
     }
 
     /// Describes the quantities, if the list has any.
     fn stock_lines(&self, output: &Printer) -> Vec<String> {
-        let ListedStock { batches, packs, rows, .. } = &self.stock;
+        let ListedStock { batches, packs, rows, is_opening, prices, own_codes, .. } = &self.stock;
         let cells = |row: &ListedStockRow| {
             let outcome = output.phrase(
                 match row.fate {
@@ -248,6 +257,8 @@ impl ImportTotals {
                     .trim()
                     .to_owned(),
                 outcome,
+                row.cost.clone().unwrap_or_default(),
+                row.price.clone().unwrap_or_default(),
             ]
         };
         let count = self.stock.outside_products;
@@ -255,6 +266,10 @@ impl ImportTotals {
             Vec::from_iter((count > 0).then(|| output.phrase("label.import-outside", &[("count", &count)])));
         if *batches != OutcomeCounts::default() {
             lines.push(output.phrase("label.import-stock", &[("count", packs), ("known", &batches.known)]));
+        }
+        lines.extend((*is_opening && batches.new > 0).then(|| output.phrase("label.import-opening", &[])));
+        if prices + own_codes > 0 {
+            lines.push(output.phrase("label.import-terms", &[("count", prices), ("other", own_codes)]));
         }
         if !rows.is_empty() {
             lines.extend(table(output, "columns.import-stock", rows.iter().map(cells)));

@@ -182,7 +182,7 @@ impl PatientCommand {
             Self::History { patient } => patient_edit::history(output, &node, &patient),
             Self::Merge(merge) => merge.perform(output, &node),
             Self::Unmerge { duplicate } => patient_edit::unmerge(output, &node, &duplicate),
-            Self::Dispense(args) => dispensing::dispense(context, &node, &args.request()),
+            Self::Dispense(args) => dispensing::dispense(context, &node, *args),
             Self::Record { file, skip_unsupported } => record(output, &node, &file, skip_unsupported),
             Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),

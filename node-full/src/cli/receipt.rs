@@ -15,7 +15,7 @@ use serde_json::json;
 
 /// The right values of a receipt.
 #[derive(Debug, Args)]
-#[command(group(ArgGroup::new("values").args(["quantity", "loose_units", "price"]).multiple(true).requires("line")))]
+#[command(group(ArgGroup::new("values").args(["quantity", "loose_units", "price", "lot"]).multiple(true).requires("line")))]
 pub(crate) struct ReceiptCorrectionArgs {
     /// The receipt's number.
     number: u64,
@@ -31,6 +31,12 @@ pub(crate) struct ReceiptCorrectionArgs {
     /// The line to correct, as `goods-in show` numbers it.
     #[arg(long, value_name = "NUMBER", requires = "values")]
     line: Option<usize>,
+    /// The right batch number.
+    #[arg(long)]
+    lot: Option<String>,
+    /// The expiry date of the right batch, if it differs, `YYYY-MM-DD`.
+    #[arg(long, requires = "lot")]
+    expiry: Option<String>,
     /// The right number of packs.
     #[arg(long)]
     quantity: Option<u32>,
@@ -44,9 +50,9 @@ pub(crate) struct ReceiptCorrectionArgs {
 
 impl ReceiptCorrectionArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-        let Self { number, reason, reverse, supplier, line, quantity, loose_units, price } = self;
+        let Self { number, reason, reverse, supplier, line, lot, expiry, quantity, loose_units, price } = self;
         let line =
-            line.map(|line| json!({ "line": line, "quantity": quantity, "loose_units": loose_units, "price": price }));
+            line.map(|line| json!({ "line": line, "lot": lot, "expiry": expiry, "quantity": quantity, "loose_units": loose_units, "price": price }));
         let body = json!({ "reason": reason, "reverse": reverse, "supplier": supplier, "lines": line.as_slice() });
         Ok(describe(context, &typed(&node.post(&format!("/v1/goods-in/{number}/correct"), &[], &body)?)?))
     }
@@ -77,6 +83,7 @@ fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
     });
     let papers = [&receipt.supplier, &receipt.delivery_note, &receipt.order].into_iter().flatten().cloned();
     let mut lines = vec![Vec::from_iter([local_time_ms(receipt.time_ms)].into_iter().chain(papers)).join(" · ")];
+    lines.extend(receipt.late.as_ref().map(medproof_pharmacy::domain::stock::late::LateEntry::remark));
     lines.extend(table(output, "columns.receipt-lines", rows));
     let changes = receipt.corrections.iter().flat_map(|it| {
         let lines = it.lines.iter().map(|pair| pair.each_ref().map(|line| cells(line).join(" · ")));

@@ -41,6 +41,9 @@ pub(crate) enum SalesCommand {
         /// The name of the sheet to read.
         #[arg(long, value_name = "NAME")]
         sheet: Option<String>,
+        /// Choose a column's field: code, split, kind, reversal, quantity, result, uploaded, error-code or ignore.
+        #[arg(long = "column", value_name = "FIELD=COLUMN")]
+        columns: Vec<String>,
     },
 }
 
@@ -56,9 +59,11 @@ impl SalesCommand {
                 Ok(CommandOutput::lines(lines, view))
             }
             Self::Export { period, out } => export::save(context, "/v1/sales/export", &period.query(), &out),
-            Self::Compare { file, period, sheet } => {
+            Self::Compare { file, period, sheet, columns } => {
+                let columns = columns.join("\n");
                 let mut query = period.query();
                 query.extend(sheet.as_deref().map(|sheet| ("sheet", sheet)));
+                query.extend((!columns.is_empty()).then_some(("columns", columns.as_str())));
                 let view = node.post_file("/v1/sales/compare", &query, &folder::read(&file)?)?;
                 Ok(CommandOutput::lines(comparison_lines(context, typed(&view)?), view))
             }
@@ -81,8 +86,9 @@ fn sale_cells(output: &Printer, line: SaleLine) -> [String; 8] {
 
 fn comparison_lines(context: &CommandContext, comparison: TraceCodeComparison) -> Vec<String> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
-    let TraceCodeComparison { from, to, listed, matched, without_code, counts, findings, unread_sheets, .. } =
-        comparison;
+    let TraceCodeComparison {
+        from, to, listed, matched, without_code, counts, findings, unread_sheets, columns, ..
+    } = comparison;
     let (count, shown) = (counts.values().sum::<usize>(), findings.len());
     let mut names = std::collections::BTreeMap::new();
     let row = |finding: TraceCodeFinding| {
@@ -103,7 +109,8 @@ fn comparison_lines(context: &CommandContext, comparison: TraceCodeComparison) -
             output.list(&flags),
         ]
     };
-    let mut lines = table(output, "columns.trace-findings", findings.into_iter().map(row));
+    let mut lines = super::list_columns::lines(&columns, output);
+    lines.extend(table(output, "columns.trace-findings", findings.into_iter().map(row)));
     lines.push(output.phrase(
         "note.trace-comparison",
         &[

@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    corrections::CorrectDispensingArgs,
+    corrections::{ConvertArgs, CorrectDispensingArgs},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock::present,
@@ -49,6 +49,8 @@ pub(crate) enum StockViewCommand {
     Discard(DiscardArgs),
     /// Correct the batch of a dispensing without a serial.
     CorrectBatch(CorrectDispensingArgs),
+    /// Convert a counted batch to the corrected pack size of its medicine.
+    Convert(ConvertArgs),
 }
 
 impl StockViewCommand {
@@ -61,6 +63,7 @@ impl StockViewCommand {
             Self::Register(args) => args.perform(context, node),
             Self::Discard(args) => args.perform(context, node),
             Self::CorrectBatch(args) => args.perform(context, node),
+            Self::Convert(args) => args.perform(context, node),
             Self::Tasks => tasks(&context.output, node),
         }
     }
@@ -121,6 +124,8 @@ fn tasks(output: &Printer, node: &NodeClient) -> Result<CommandOutput> {
     let view = node.get("/v1/stock/tasks", &[])?;
     let row = |task: StockTask| {
         let [product, lot, other] = [task.product, task.lot, task.other].map(Option::unwrap_or_default);
+        let other =
+            if task.kind == TaskKind::Recount && other.is_empty() { output.phrase("word.store", &[]) } else { other };
         let key = format!("stock-task.{}", json!(task.kind).as_str().unwrap_or_default());
         let mut text = output.phrase(&key, &[("product", &product), ("lot", &lot), ("other", &other)]);
         let has_letter = task.kind == TaskKind::UnidentifiedMedicine && !other.is_empty();

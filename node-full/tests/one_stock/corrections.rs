@@ -149,7 +149,7 @@ async fn a_counted_dispensing_moves_to_a_recalled_batch_and_keeps_its_price() {
         }
         staff.notice(&product, "B").await;
         let to = |lot| json!({ "dispensing": given["id"], "lot": lot, "reason": "Wrong shelf" });
-        for refused in ["C", "A"] {
+        for refused in ["C", ""] {
             assert_eq!(staff.refusal("/v1/dispensings/correct", to(refused)).await, "request.parameter");
             assert_eq!(staff.post("/v1/dispensings/correct", to("b")).await["time_ms"], given["time_ms"]);
         }
@@ -189,5 +189,21 @@ async fn returned_units_and_a_discarded_rest_follow_a_corrected_batch() {
         staff.notice(&product, "B").await;
         assert_eq!(staff.progress(&product, "B").await["patients"]["affected"], 1);
         assert_eq!(staff.get("/v1/stock/verify").await["is_intact"], true);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_correction_of_a_controlled_medicine_needs_a_second_person() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = dispense_as_a(staff, 4).await;
+    staff.post("/v1/stock/controlled", json!({ "product": gtin(1), "is_controlled": true })).await;
+    staff.post("/v1/settings", json!({ "requires_countersigner": true })).await;
+    for (path, request) in [
+        (CORRECT, json!({ "code": code, "lot": "B" })),
+        ("/v1/goods-in/1/correct", json!({ "lines": [{ "line": 1, "lot": "C" }], "reason": "Typo" })),
+        ("/v1/stock/convert", json!({ "product": gtin(1), "lot": "A", "reason": "Typo" })),
+    ] {
+        assert_eq!(staff.refusal(path, request).await, "request.countersigner-needed", "{path}");
     }
 }

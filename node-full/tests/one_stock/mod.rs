@@ -6,6 +6,7 @@ mod corrections;
 mod counter;
 mod guarantees;
 mod holds;
+mod late;
 mod letter_brands;
 mod letter_codes;
 mod letter_mistakes;
@@ -14,6 +15,7 @@ mod letters;
 mod medicines;
 mod model;
 mod months;
+mod opening;
 mod prescription_model;
 mod prescription_suite;
 mod prescription_terms;
@@ -24,6 +26,7 @@ mod routes;
 mod safety_list;
 mod sales;
 mod temperature;
+mod wrong_batch;
 
 use crate::{
     jobs::unlimited,
@@ -150,6 +153,25 @@ impl<'a> Staff<'a> {
     async fn progress(self, product: &str, lot: &str) -> Value {
         let progress = self.get(&format!("/v1/recalls/progress?product={product}&lot={lot}")).await;
         progress["holders"].as_array().unwrap().iter().find(|holder| holder["member"] == self.member).unwrap().clone()
+    }
+
+    async fn tasks(self) -> Vec<Value> {
+        self.get("/v1/stock/tasks").await["tasks"].as_array().unwrap().iter().map(|it| it["kind"].clone()).collect()
+    }
+
+    /// Counts the patients who certainly and who possibly got a batch.
+    async fn affected(self, product: &str, lot: &str) -> [u64; 2] {
+        let list = self.get(&format!("/v1/recalls/recipients?product={product}&lot={lot}")).await;
+        let [all, possible] = ["patients", "possible"].map(|it| list["totals"][it].as_u64().unwrap());
+        [all - possible, possible]
+    }
+
+    /// Returns the amounts of opening stock, purchases, sales, losses, closing stock and revenue.
+    async fn amounts(self) -> String {
+        assert_eq!(self.get("/v1/stock/verify").await["is_intact"], true);
+        let sum = &self.get("/v1/stock/value?from=2020-01-01").await["sum"];
+        let columns = ["opening", "purchases", "sales", "losses", "closing", "revenue"];
+        columns.map(|it| sum[it]["amount"].as_str().unwrap_or("?").trim_end_matches(".00")).join(" ")
     }
 
     async fn alerts(self, code: &str) -> Vec<Value> {

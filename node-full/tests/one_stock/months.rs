@@ -1,9 +1,10 @@
 //! G7: earlier months stay as they were, and corrected mistakes leave the same totals as clean work.
 
 use super::{
-    HOSPITAL, Staff, gtin,
-    prescriptions::{packs, request},
-    trace_code,
+    HOSPITAL, Staff, batch_code, gtin,
+    late::as_of_now,
+    prescriptions::{DISPENSE, packs, request, with},
+    tablets, trace_code,
 };
 use crate::{
     jobs::unlimited,
@@ -14,12 +15,12 @@ use medproof_core::header::UnixMillis;
 use serde_json::{Value, json};
 
 /// Moves the node's clock, which starts a year ago.
-fn wait(node: &TestNode, hours: u64) {
+pub(super) fn wait(node: &TestNode, hours: u64) {
     node.node.clock().set(UnixMillis(node.now_ms() + hours * 3_600_000));
 }
 
 /// Moves to the next month. Returns the one that has ended, and the path of its report.
-fn end_month(node: &TestNode) -> (Value, String) {
+pub(super) fn end_month(node: &TestNode) -> (Value, String) {
     let today = || medproof_basics::clock::format_day(node.node.today());
     loop {
         let last = today();
@@ -78,7 +79,7 @@ async fn links_and_corrections_appear_in_the_open_month() {
 async fn a_closed_month_survives_late_costs_new_details_and_a_restart() {
     let node = TestNode::region(&unlimited()).await;
     let staff = Staff::of(&node, HOSPITAL);
-    let product = staff.counted(1, super::tablets("Examplol")).await;
+    let product = staff.counted(1, tablets("Examplol")).await;
     let (month, path) = end_month(&node);
     for wrong in [&medproof_basics::clock::format_day(node.node.today())[..7], "2020-13", ""] {
         assert_eq!(staff.refusal("/v1/stock/value/close", json!({ "month": wrong })).await, "request.parameter");
@@ -101,16 +102,38 @@ enum Mistake {
     Receipt(Value, Value),
     DoubleReceipt(Value),
     Dispensing(Value),
+    /// A request that was only noted on paper.
+    Paper(String, Value),
 }
 
 impl Mistake {
     async fn correct(self, staff: Staff<'_>) {
         match self {
             Self::Receipt(receipt, right) => _ = staff.amend(&receipt, right).await,
+            Self::Paper(path, body) => _ = staff.post(&path, body).await,
             Self::DoubleReceipt(receipt) => staff.reverse(&receipt).await,
             Self::Dispensing(done) => _ = staff.post("/v1/dispensings/undo", json!({ "dispensing": done["id"] })).await,
         }
     }
+}
+
+fn delivery(product: &str, lot: &str, quantity: u32) -> Value {
+    json!({ "lines": [{ "code": batch_code(product, lot), "quantity": quantity }], "prices": [{ "price": "12" }] })
+}
+
+/// Returns the purchases, revenue, quantities, remainders and patients of a medicine.
+async fn totals(staff: Staff<'_>, product: &str, orders: &[Value]) -> Vec<Value> {
+    let report = staff.get(&format!("/v1/stock/value?from=2020-01-01&product={product}")).await;
+    let [_, purchases, .., revenue] = sums(&report);
+    let mut totals = vec![json!([purchases, revenue])];
+    for row in report["rows"].as_array().unwrap() {
+        totals.extend(row["figures"].as_object().unwrap().values().map(|figure| figure["units"].clone()));
+        totals.push(json!(staff.affected(product, row["lot"].as_str().unwrap()).await));
+    }
+    for order in orders.iter().filter(|it| it["product"] == product) {
+        totals.push(staff.lines(order["patient"].as_str().unwrap()).await[0].get("remaining").unwrap().clone());
+    }
+    totals
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -118,7 +141,6 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
     for seed in 0..env_or("MEDPROOF_MONTH_SEEDS", 12) {
         let node = TestNode::region(&unlimited()).await;
         let staff = Staff::of(&node, HOSPITAL);
-        let patient = staff.patient().await;
         let mut rng = SeededRng(seed);
         let mut below = |limit: u32| rng.below(limit.into()) as u32;
         let both @ [clean, faulty] = &[gtin(1), gtin(2)];
@@ -127,13 +149,38 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
             staff.buy(product, on_shelf, "10").await;
             staff.set("/v1/stock/prices", json!({ "product": product, "price": "30" })).await;
         }
+        let mut orders = Vec::new();
+        for product in [clean, faulty].repeat(4) {
+            let patient = staff.patient().await;
+            let line = staff.prescribe(&patient, product, packs(500)).await;
+            orders.push(with(request(&patient, product, packs(1)), "prescription", line));
+        }
         let mut mistakes = Vec::new();
         for step in 1..=45 {
             wait(&node, 1);
             let count = 1 + below(5);
-            let give =
-                async |product| staff.post("/v1/dispensings", request(&patient, product, packs(count.into()))).await;
-            match below(8) {
+            let pair = 2 * below(4) as usize;
+            let fill =
+                |product| with(orders[pair + usize::from(product == faulty)].clone(), "quantity", packs(count.into()));
+            let give = async |product| staff.post(DISPENSE, fill(product)).await;
+            match below(11) {
+                6 => {
+                    give(clean).await;
+                    mistakes.push(Mistake::Paper(as_of_now(&node, DISPENSE), fill(faulty)));
+                    on_shelf -= count;
+                }
+                7 => {
+                    staff.buy(clean, count, "12").await;
+                    mistakes.push(Mistake::Paper(as_of_now(&node, "/v1/goods-in"), delivery(faulty, "A1", count)));
+                    on_shelf += count;
+                }
+                8 => {
+                    for (product, lot) in [(clean, "B2".into()), (faulty, format!("X{step}"))] {
+                        let receipt = staff.post("/v1/goods-in", delivery(product, &lot, count)).await;
+                        staff.post(DISPENSE, with(fill(product), "lot", lot)).await;
+                        mistakes.extend((product == faulty).then(|| Mistake::Receipt(receipt, json!({ "lot": "B2" }))));
+                    }
+                }
                 0 | 1 => {
                     let price = (5 + below(20)).to_string();
                     staff.buy(clean, count, &price).await;
@@ -159,19 +206,13 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
                     on_shelf -= count;
                 }
             }
-            if step % 15 == 0 {
+            if step % 20 == 0 {
                 staff.post("/v1/stock/value/close", end_month(&node).0).await;
             }
         }
         for mistake in mistakes {
             mistake.correct(staff).await;
         }
-        let totals = async |product| {
-            let report = staff.get(&format!("/v1/stock/value?from=2020-01-01&product={product}")).await;
-            let [_, purchases, .., revenue] = sums(&report);
-            let figures = report["rows"][0]["figures"].as_object().unwrap();
-            (purchases, revenue, Vec::from_iter(figures.values().map(|figure| figure["units"].clone())))
-        };
-        assert_eq!(totals(faulty).await, totals(clean).await, "seed {seed}");
+        assert_eq!(totals(staff, faulty, &orders).await, totals(staff, clean, &orders).await, "seed {seed}");
     }
 }

@@ -97,6 +97,9 @@ async fn the_order_follows_and_the_delivery_note_is_received_once() {
         assert_eq!(staff.refusal("/v1/goods-in", delivery(note, line)).await, "request.received-before");
     }
     assert_eq!(staff.refusal(&path(&receipt), amendment(json!({ "quantity": 25 }))).await, "request.parameter");
+    staff.receive(json!([counted("Z9")])).await;
+    let other = json!({ "order": "PO-1", "lines": [{ "product": product, "lot": "Z9", "quantity": 1 }] });
+    assert_eq!(staff.refusal("/v1/stock/return", other).await, "request.parameter");
     for quantity in [2, 20, 0] {
         staff.amend(&receipt, json!({ "quantity": quantity })).await;
         let order = staff.get("/v1/purchase-orders/PO-1").await;

@@ -1,5 +1,6 @@
 //! The operations that staff perform, built from the domain's parts.
 
+pub mod corrections;
 pub mod dispensing;
 pub mod goods_in;
 pub mod holds;

@@ -61,6 +61,12 @@ pub enum Warning {
     MedicinesDiffer,
     /// A prescription in the bundle was not stored. Its entry in the response has the reason.
     PrescriptionSkipped,
+    /// It was entered after it had happened, so no check could have prevented it.
+    LateEntry,
+    /// A late entry fails the prescription check, as of its time or of today. An alert has the reason.
+    LatePrescription,
+    /// The ledger takes no dispensing of this blocked pack. Write the dispensed units off; that counts as no loss.
+    WriteOffNeeded,
 }
 
 impl Warning {

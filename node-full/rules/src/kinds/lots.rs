@@ -83,7 +83,7 @@ fields! {
 }
 
 pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &LotRelease) -> Result<(), ExecutionError> {
-    let (path, lot) = new_lot(context, fields)?;
+    let (path, lot) = new_lot(context, fields, false)?;
     let issuer = context.product_issuer(&fields.product)?;
     context.require_issuer(issuer.as_slice())?;
     mark_unmoved(context, &path)?;
@@ -94,12 +94,14 @@ pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &LotReleas
 pub(super) fn new_lot(
     context: &mut ExecutionContext<'_, '_>,
     fields: &LotRelease,
+    is_recorded: bool,
 ) -> Result<(Path, leaf::Lot), ExecutionError> {
     let product = context.product(&fields.product)?;
     check_product(context, &product, ProductColumn::LotRelease)?;
     let path = context.paths.lot(&fields.product, &fields.lot);
     require(context.lot_at(&path)?.is_none(), Rule::LotPresent)?;
-    require(fields.expiry >= context.today, Rule::Expired)?;
+    // A hospital's books must be able to hold the expired goods on its shelves.
+    require(fields.expiry >= context.today || (is_recorded && context.rules_version()? >= 5), Rule::Expired)?;
     let lot = leaf::Lot {
         state: State::Active.into(),
         expiry: fields.expiry,

@@ -88,7 +88,7 @@ pub(crate) fn take_over(context: &mut ExecutionContext<'_, '_>, fields: &Product
 
 /// Records a lot. After a takeover only the manufacturer or a regulator may, for goods made before it joined.
 pub(crate) fn record_lot(context: &mut ExecutionContext<'_, '_>, fields: &LotRelease) -> Result<(), ExecutionError> {
-    let (path, lot) = lots::new_lot(context, fields)?;
+    let (path, lot) = lots::new_lot(context, fields, true)?;
     let Some(recorded) = context.recorded_product(&fields.product)? else { return refuse(Rule::ProductOwned) };
     match recorded.owner() {
         _ if context.is_regulator() => {}

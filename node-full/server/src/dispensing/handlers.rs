@@ -13,7 +13,10 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_pharmacy::{
-    domain::{action::ActionParams, stock::counted::types::BatchName},
+    domain::{
+        action::ActionParams,
+        stock::{counted::types::BatchName, late::LateParams},
+    },
     workflows::dispensing::{service, service::counted},
 };
 use medproof_platform::api::problem::Problem;
@@ -32,12 +35,21 @@ pub(crate) struct SiteParams {
 pub(crate) async fn create(
     State(app): State<SharedState>,
     query: Query<SiteParams>,
+    late: Query<LateParams>,
     context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     let params = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site);
-    let done = service::dispense(app.submitter(), &app.records, member_request(&context)?, params, &request).await?;
+    let late = late.checked(&app.node, context.caller()?)?;
+    let done = service::dispense_at(
+        app.submitter(),
+        &app.records,
+        member_request(&context)?,
+        params,
+        (&request, late.as_ref()),
+    )
+    .await?;
     let status = if done.ledger.is_some() { StatusCode::ACCEPTED } else { StatusCode::CREATED };
     let mut response = warnings::attach(response::with_status(status, &done), done.warnings.iter().copied());
     // Keep this response out of the idempotency cache. It links a patient to a pack, and a cached copy would survive

@@ -13,7 +13,13 @@ use axum::{
     http::StatusCode,
     response::Response,
 };
-use medproof_pharmacy::workflows::goods_in::{service, types::NewDelivery};
+use medproof_pharmacy::{
+    domain::stock::late::LateParams,
+    workflows::{
+        corrections::{pack_size, receipt},
+        goods_in::{service, types::NewDelivery},
+    },
+};
 use medproof_platform::api::{invalid, problem::Problem};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -35,11 +41,15 @@ pub(crate) async fn preview(
 /// Receives all lines of a delivery, or refuses it.
 pub(crate) async fn receive(
     State(app): State<SharedState>,
+    late: Query<LateParams>,
     context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (delivery, call): (NewDelivery, _) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let receipt = service::receive(app.submitter(), call, &delivery, context.language).await?;
+    let receipt = match late.checked(&app.node, call.caller)? {
+        Some(late) => service::receive_late(app.submitter(), call, (&delivery, &late), context.language).await?,
+        None => service::receive(app.submitter(), call, &delivery, context.language).await?,
+    };
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
 }
 
@@ -53,7 +63,17 @@ pub(crate) async fn correct(
     let number = number.parse().map_err(|_| invalid::value("number", &number, "invalid.integer"))?;
     let new = request::json(&context, &bytes)?;
     let caller = context.caller()?;
-    Ok(response::json(&block_in_place(|| service::correction::correct(&app.node, caller, number, &new))?))
+    Ok(response::json(&receipt::correct(app.submitter(), &app.records, caller, (number, &new)).await?))
+}
+
+/// Gives a counted batch the pack size of its medicine.
+pub(crate) async fn convert(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&block_in_place(|| pack_size::convert(&app.node, context.caller()?, &request))?))
 }
 
 /// A page of goods receipts.

@@ -8,8 +8,12 @@ use crate::{
         route::{MIB, Route},
     },
 };
-use medproof_pharmacy::workflows::goods_in::types::{
-    DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery, NewReceiptCorrection,
+use medproof_pharmacy::{
+    domain::medicines::types::quantity::PackContents,
+    workflows::{
+        corrections::pack_size::PackSizeConversion,
+        goods_in::types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery, NewReceiptCorrection},
+    },
 };
 use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
 
@@ -30,11 +34,17 @@ pub(crate) const ROUTES: &[Route] = &[
         .body::<NewDelivery>()
         .returns::<GoodsReceipt>(),
     Route::post("/v1/goods-in/{number}/correct", |method| on(method, handlers::correct))
-        .summary("Reverses a goods receipt, or corrects its quantities, costs or supplier")
+        .summary("Reverses a goods receipt, or corrects its quantities, batches, costs or supplier")
         .staff(&[Pharmacist, Qa])
         .members(SUPPLY_CHAIN)
         .body::<NewReceiptCorrection>()
         .returns::<GoodsReceipt>(),
+    Route::post("/v1/stock/convert", |method| on(method, handlers::convert))
+        .summary("Books a counted batch again under the corrected pack size of its medicine")
+        .staff(&[Pharmacist, Qa])
+        .members(SUPPLY_CHAIN)
+        .body::<PackSizeConversion>()
+        .returns::<PackContents>(),
     Route::get("/v1/goods-in", |method| on(method, handlers::list))
         .summary("Lists goods receipts, newest first")
         .staff(STOCK_READERS)

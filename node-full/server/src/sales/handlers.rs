@@ -96,6 +96,9 @@ pub(crate) async fn export(
 pub(crate) struct SheetParams {
     /// The name of the sheet.
     sheet: Option<String>,
+    /// Lines of FIELD=COLUMN. Fields: code, split, kind, reversal, quantity, result, uploaded, error-code and ignore.
+    #[serde(default)]
+    columns: String,
 }
 
 /// Compares a period's dispensings with the list in the body.
@@ -110,6 +113,11 @@ pub(crate) async fn compare(
     let mut options = ListReadOptions::default();
     options.sheet.clone_from(&sheet.sheet);
     Ok(response::json(&block_in_place(|| {
-        comparison::compare((&app.node, &app.records), member, period, (&bytes, &options))
+        comparison::compare_mapped(
+            (&app.node, &app.records),
+            member,
+            period,
+            (&bytes, &options, &Vec::from_iter(sheet.columns.lines())),
+        )
     })?))
 }

@@ -10,7 +10,10 @@ use super::{
 };
 use crate::domain::{medicines::service::pack_contents, settings::PharmacySettings};
 use medproof_basics::{code::Code, error::Result};
-use medproof_core::identity::{MemberId, ProductCode};
+use medproof_core::{
+    header::UnixMillis,
+    identity::{MemberId, ProductCode},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_records::{Fill, Prescription, ResourceId};
@@ -46,9 +49,9 @@ pub(crate) enum Outcome {
     NotPrescribed,
 }
 
-/// Checks whether `fill` of `product` is prescribed, by any order or by that of the `chosen` line.
+/// Checks whether `fill` of `product` is prescribed at `time`, by any order or by that of the `chosen` line.
 pub(crate) fn check(
-    node: &Node,
+    (node, time): (&Node, UnixMillis),
     (member, settings): (MemberId, &PharmacySettings),
     (product, fill): (&ProductCode, &Fill),
     requests: &[Prescription],
@@ -56,7 +59,7 @@ pub(crate) fn check(
 ) -> Result<Finding> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let orders = Orders::new(&index, member, Validity::new(node, settings), requests)?;
+    let orders = Orders::new(&index, member, Validity::new(node, settings).at(time), requests)?;
     let medicine = Medicine::read(&index, member, product)?;
     let mut answers = Vec::new();
     for order in orders.all.iter().filter(|order| chosen.is_none_or(|id| order.has(id))) {

@@ -45,7 +45,11 @@ pub(crate) fn find(
     system: &str,
     code: &str,
 ) -> Result<Option<CodeMapping>, NodeError> {
-    MAPPINGS.get(rows, &key(member, system, code))
+    let exact = MAPPINGS.get(rows, &key(member, system, code))?;
+    if exact.is_some() || PUBLIC_SYSTEMS.split(' ').any(|part| system.contains(part)) {
+        return Ok(exact);
+    }
+    MAPPINGS.get(rows, &key(member, OWN_SYSTEM, code))
 }
 
 /// Checks the products. Without a unit of its own, a mapping counts tablets alike, so they must have one strength.
@@ -87,6 +91,10 @@ fn key(member: MemberId, system: &str, code: &str) -> (MemberId, String) {
     (member, format!("{system}\n{code}"))
 }
 
+/// The system of the hospital's own codes, under whatever name its software sends them.
+pub(crate) const OWN_SYSTEM: &str = "*";
+/// Parts of the names of code systems that are no hospital's own.
+const PUBLIC_SYSTEMS: &str = "hl7.org snomed nlm.nih.gov whocc gs1.org fhir.de nhs.uk nhsa nmpa 2.16.840.1.113883.6.";
 const MAPPINGS: Table<(MemberId, String), Json<CodeMapping>> = Table::new("prescription-code");
 const MAX_PRODUCTS: usize = 50;
 const MIN_PER_PACK: f64 = 0.001;

@@ -19,6 +19,11 @@ impl<'a> Validity<'a> {
         Self { zone: node.time_zone(), now: timestamp(node.clock().now()), default_days: settings.prescription_days }
     }
 
+    /// Moves the check to another time.
+    pub(super) fn at(self, time: UnixMillis) -> Self {
+        Self { now: timestamp(time), ..self }
+    }
+
     /// Returns the state that an order's own status and dates give it.
     pub(super) fn state(&self, order: &MedicationOrder, received: UnixMillis) -> LineState {
         match order.status.as_str() {

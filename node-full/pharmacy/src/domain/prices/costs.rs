@@ -141,6 +141,11 @@ impl EnteredCosts {
         both.min_by_key(|(time_ms, _)| *time_ms).map(|(_, price)| price)
     }
 
+    /// Returns true if a receipt had been corrected at `time`, give or take the clocks of ledger and journal.
+    pub(crate) fn is_amended(&self, batch: &ReceivedBatch, time: UnixMillis) -> bool {
+        self.amendments().any(|(at, amended, _)| amended == batch && at.0 <= time.0 + 60_000)
+    }
+
     /// Iterates over the corrections of receipts, oldest first.
     pub(crate) fn amendments(&self) -> impl Iterator<Item = (UnixMillis, &ReceivedBatch, &Amendment)> {
         self.changes.iter().filter_map(|(time, change)| match change {
@@ -172,6 +177,10 @@ pub(crate) const AMENDMENTS: Table<AmendmentKey, Json<Amendment>> =
 const AMENDED_AT: Table<(MemberId, UnixMillis, ProductCode), ()> = Table::new("receipt-amendment-time");
 /// The cost of each product of a goods receipt, by the receipt's ID.
 pub(crate) const RECEIPT_COSTS: Table<(MemberId, Digest, ProductCode), Json<Price>> = Table::new("receipt-cost");
+/// The costs that an imported list gives single batches. They win over [`RECEIPT_COSTS`].
+pub(crate) const BATCH_COSTS: Table<(MemberId, ReceivedBatch), Json<Price>> = Table::new("receipt-batch-cost");
+/// The time of each receipt that is opening stock, by its ID.
+pub(crate) const OPENING_RECEIPTS: Table<(MemberId, Digest), UnixMillis> = Table::new("receipt-opening");
 /// The ID of the goods receipt that a journal entry belongs to.
 pub(crate) const RECEIPT_OF_ENTRY: Table<(MemberId, u64), Digest> = Table::new("stock-entry-receipt");
 const LATE_COSTS: Table<(MemberId, ProductCode), Json<Vec<LateCost>>> = Table::new("late-cost");

@@ -8,10 +8,11 @@ use crate::domain::{
     medicines::service::{corrections::canonical, links, own},
     money::Money,
     settings,
+    stock::late::LATE_MOVEMENTS,
 };
 use medproof_basics::{
     caller::Caller,
-    db::{Json, Table},
+    db::{Json, Readable, Table},
     error::NodeError,
     identifiers::product_text,
 };
@@ -86,9 +87,18 @@ impl PriceHistory {
         Ok(Self(all))
     }
 
-    /// Returns the price that applied to a movement.
-    pub(crate) fn at(&self, position: Position) -> Option<&Price> {
-        self.0.iter().rfind(|change| change.mark.is_before(position))?.price.as_ref()
+    /// Returns the price that applied to a movement. A late entry has the price of its real time, if there was one.
+    pub(crate) fn at(
+        &self,
+        rows: &impl Readable,
+        member: MemberId,
+        position: Position,
+    ) -> Result<Option<&Price>, NodeError> {
+        let (Position::Log(number) | Position::Journal(number)) = position;
+        let late = LATE_MOVEMENTS.get(rows, &(member, matches!(position, Position::Log(_)), number))?;
+        let then = late.and_then(|late| self.0.iter().rfind(|change| change.mark.time_ms <= late.time_ms));
+        let change = then.or_else(|| self.0.iter().rfind(|change| change.mark.is_before(position)));
+        Ok(change.and_then(|it| it.price.as_ref()))
     }
 }
 

@@ -7,7 +7,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     coverage::serial_key,
-    identity::{Lot, MemberId, PackId, Serial},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
     leaf::{Leaf, State},
 };
 use medproof_ledger::index::LedgerIndex;
@@ -17,6 +17,18 @@ use medproof_rules::{Rule, body::number};
 /// Stores the batch that staff have scanned a counted box with.
 pub(crate) fn remember(tx: &Transaction<'_>, member: MemberId, pack: &PackId, lot: &Lot) -> Result {
     BATCHES.insert(tx, &(member, pack.clone()), lot)
+}
+
+/// Gives the remembered boxes of a medicine's batch another one, or forgets them.
+pub(crate) fn rename(
+    tx: &Transaction<'_>,
+    member: MemberId,
+    (codes, wrong): (&[ProductCode], &Lot),
+    right: Option<&Lot>,
+) -> Result {
+    let is_meant = |((_, pack), lot): &((MemberId, PackId), Lot)| lot.is_same(wrong) && codes.contains(&pack.product);
+    let rows = BATCHES.under(tx, &member).filter(|row| row.as_ref().map_or(true, is_meant));
+    rows.collect::<Result<Vec<_>>>()?.iter().try_for_each(|(key, _)| BATCHES.set(tx, key, right))
 }
 
 /// Returns a box's batch on the ledger, or else the one that it was scanned with.

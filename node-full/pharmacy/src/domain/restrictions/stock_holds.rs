@@ -128,6 +128,20 @@ pub(crate) fn all(rows: &impl Readable, member: MemberId) -> Result<Vec<(Product
     HOLDS.under(rows, &member).map(|row| row.map(|((_, product, _), hold)| (product, hold))).collect()
 }
 
+/// Returns true if a hold that has ended covered all of a batch, or all at a location, at `time_ms`.
+pub(crate) fn was_held(
+    rows: &impl Readable,
+    (member, product, lot): &(MemberId, ProductCode, Lot),
+    time_ms: u64,
+) -> Result<bool> {
+    let ended = RELEASED.under(rows, &(*member, product.clone())).values().collect::<Result<Vec<_>>>()?;
+    Ok(ended.iter().any(|ReleasedHold { hold, time_ms: end_ms, .. }| {
+        (hold.time_ms..*end_ms).contains(&time_ms)
+            && (hold.part.is_none() || hold.covered_all)
+            && hold.lot.as_ref().is_none_or(|held| is_same_lot(held, lot.as_str()))
+    }))
+}
+
 /// Lists the holds on quantities of one batch, oldest first.
 pub(crate) fn on_parts(
     rows: &impl Readable,

@@ -131,6 +131,12 @@ impl<'a> Usability<'a> {
         Ok(found)
     }
 
+    /// Returns true if a recall or a hold, but not merely its expiry, restricts the batch or one of its boxes.
+    pub(crate) fn is_restricted(&self, product: &ProductCode, lot: &Lot) -> Result<bool> {
+        Ok(self.restrictions(product, lot)?.iter().any(|it| !matches!(it, Restriction::Expired { .. }))
+            || self.require_no_recalled_box(product, lot).is_err())
+    }
+
     /// Fails if this very box is a suspect, or recalled by its serial.
     pub(crate) fn require_box(&self, pack: &PackId) -> std::result::Result<(), Problem> {
         if boxes::is_suspect(&self.index, self.member, pack)? {

@@ -3,6 +3,7 @@
 pub mod counted;
 pub mod handover;
 pub mod inventory;
+pub mod late;
 pub(crate) mod notes;
 
 mod history;

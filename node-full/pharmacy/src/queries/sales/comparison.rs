@@ -6,10 +6,11 @@ use super::{
     types::{FindingKind, SaleKind, SaleLine, TraceCodeComparison, TraceCodeFinding},
 };
 use crate::domain::{pack_history::HistoryReader, scanned, stock::inventory::service::balance::Period};
+use crate::workflows::lists::import::column_reading;
 use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
-use medproof_lists::{ListReadOptions, UploadedCode, UploadedList, printed_code, uploaded_list};
+use medproof_lists::{ListReadOptions, UploadField, UploadedCode, UploadedList, printed_code, uploaded_list};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_records::PatientRecordStore;
 use serde_json::json;
@@ -34,13 +35,23 @@ struct Pack<'a> {
 
 /// Reads the list in `file`, and reports every pack on which it differs from the books.
 pub fn compare(
-    (node, records): (&Node, &PatientRecordStore),
+    stores: (&Node, &PatientRecordStore),
     member: MemberId,
     period: Period,
     (file, options): (&[u8], &ListReadOptions),
 ) -> Result<TraceCodeComparison, Problem> {
-    let UploadedList { codes: listed, unread_sheets, .. } =
-        uploaded_list(file, options).map_err(|cause| invalid::to_node_error(&cause))?;
+    compare_mapped(stores, member, period, (file, options, &[]))
+}
+
+/// Like [`compare`], with the user's choices of columns, each `FIELD=COLUMN`.
+pub fn compare_mapped(
+    (node, records): (&Node, &PatientRecordStore),
+    member: MemberId,
+    period: Period,
+    (file, options, choices): (&[u8], &ListReadOptions, &[&str]),
+) -> Result<TraceCodeComparison, Problem> {
+    let UploadedList { codes: listed, unread_sheets, columns, .. } =
+        uploaded_list(file, options, choices).map_err(|cause| invalid::to_node_error(&cause))?;
     let books = Books::open(node, member, period, None)?;
     let mut sales = dispensings::read(&books, Language::English)?;
     dispensings::add_notes(records, &mut sales, None)?;
@@ -65,7 +76,18 @@ pub fn compare(
     }
     findings.truncate(MAX_FINDINGS);
     let [from, to] = [period.from, period.to].map(format_day);
-    Ok(TraceCodeComparison { from, to, listed: listed.len(), matched, without_code, counts, findings, unread_sheets })
+    let columns = columns.into_iter().map(|it| column_reading(it, UploadField::name, Language::English)).collect();
+    Ok(TraceCodeComparison {
+        from,
+        to,
+        listed: listed.len(),
+        matched,
+        without_code,
+        counts,
+        findings,
+        unread_sheets,
+        columns,
+    })
 }
 
 /// Adds the list's codes to `packs`, and returns a finding for each cell that names no pack.

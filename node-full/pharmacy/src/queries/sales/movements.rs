@@ -17,7 +17,7 @@ use crate::domain::{
     money::UnitValue,
     prices::{
         Position, Price,
-        costs::{self, Amendment, CostChange, EnteredCosts, ReceivedBatch},
+        costs::{self, Amendment, CostChange, EnteredCosts, OPENING_RECEIPTS, ReceivedBatch},
         selling::PriceHistory,
     },
     settings,
@@ -105,6 +105,7 @@ pub(super) struct Movement {
 
 /// One change of a batch, with the signs of a change in stock.
 pub(super) enum Posting<'a> {
+    Opening(i64, Amount),
     Purchase(i64, Amount),
     Return(i64, Amount),
     /// A dispensing or a reversal, with the average cost.
@@ -140,6 +141,31 @@ impl Books {
         }
         let currency = settings::read(book.rows(), member)?.currency;
         Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines })
+    }
+
+    /// Returns the selling price of one base unit at a position.
+    pub(super) fn price(
+        &self,
+        prices: Option<&PriceHistory>,
+        at: Position,
+        contents: PackContents,
+    ) -> Result<Option<UnitValue>, Problem> {
+        let price = prices.map_or(Ok(None), |prices| prices.at(self.book.rows(), self.member, at))?;
+        Ok(price.and_then(|it| it.unit_value(contents, &self.currency)))
+    }
+
+    /// Chooses the column for a receipt's goods. A change to the opening stock of an earlier period is a correction.
+    fn received(
+        &self,
+        receipt: Option<&ReceivedBatch>,
+        units: i64,
+        amount: Amount,
+    ) -> Result<Posting<'static>, Problem> {
+        Ok(match receipt.map_or(Ok(None), |(id, ..)| OPENING_RECEIPTS.get(self.book.rows(), &(self.member, *id)))? {
+            None => Posting::Purchase(units, amount),
+            Some(time) if time >= self.times.start => Posting::Opening(units, amount),
+            Some(_) => Posting::Correction(units, amount),
+        })
     }
 }
 
@@ -191,10 +217,11 @@ impl<'a> MedicineHistory<'a> {
                 let (amount, correction) = batch.account.purchase(receipt.clone(), Holding { units: received, cost });
                 let is_bought = matches!(movement.origin, Origin::Purchase(_));
                 if let Some(receipt) = receipt.clone().filter(|_| is_bought) {
-                    batch.receipts.entry(receipt).or_insert(Holding { units: 0, cost }).units += received;
+                    let earlier = batch.receipts.get(&receipt).map_or(0, |goods| goods.units);
+                    batch.receipts.insert(receipt, Holding { units: earlier + received, cost });
                 }
                 post(if is_bought {
-                    Posting::Purchase(received, amount)
+                    self.books.received(receipt.as_ref(), received, amount)?
                 } else {
                     Posting::Correction(received, amount)
                 })?;
@@ -202,7 +229,7 @@ impl<'a> MedicineHistory<'a> {
             }
             Origin::Amendment(receipt) => {
                 let amount = batch.receipts.get_mut(receipt).and_then(|goods| goods.change(received));
-                post(Posting::Purchase(received, amount))?;
+                post(self.books.received(Some(receipt), received, amount)?)?;
                 post(Posting::Correction(0, difference(batch.account.amend(receipt, received, None), amount)))?;
             }
             _ => post(Posting::Correction(received, batch.account.change(received)))?,
@@ -211,7 +238,11 @@ impl<'a> MedicineHistory<'a> {
             for (receipt, pack) in packs {
                 self.taken_back.entry(receipt.clone()).or_default().insert(pack.clone());
             }
-            post(Posting::Purchase(adjusted, batch.account.change(adjusted)))?;
+            let receipt = packs.iter().map(|(receipt, _)| receipt).find(|(.., lot)| *lot == movement.row.key.lot);
+            let (amount, change) =
+                batch.take_back(receipt.filter(|it| self.costs.is_amended(it, movement.row.time)), adjusted);
+            post(self.books.received(receipt, adjusted, amount)?)?;
+            post(Posting::Correction(0, change))?;
         } else if adjusted != 0 {
             let is_reversal = matches!(movement.origin, Origin::ReversedAdjustment);
             post(Posting::Loss(adjusted, batch.account.adjust(adjusted, is_reversal)))?;
@@ -250,7 +281,7 @@ impl<'a> MedicineHistory<'a> {
                     for (key, batch) in &mut self.batches {
                         let cost = price.unit_value(batch.contents, currency);
                         let amount = batch.reprice(receipt, taken_back, cost);
-                        post(key, None, Posting::Purchase(0, amount))?;
+                        post(key, None, self.books.received(Some(receipt), 0, amount)?)?;
                         post(
                             key,
                             None,
@@ -330,6 +361,16 @@ impl<'a> MedicineHistory<'a> {
 }
 
 impl Batch {
+    /// Removes packs that never arrived: at the cost of their corrected receipt, or else at the average. Returns their
+    /// amount, and the correction of the remaining stock.
+    fn take_back(&mut self, receipt: Option<&ReceivedBatch>, units: i64) -> (Amount, Amount) {
+        let Some((receipt, goods)) = receipt.and_then(|it| self.receipts.get_key_value(it)) else {
+            return (self.account.change(units), Some(0));
+        };
+        let amount = goods.cost.map(|cost| cost.times(units));
+        (amount, difference(self.account.amend(receipt, units, None), amount))
+    }
+
     /// Gives a receipt another cost, and returns the change in its amount without the packs that were `taken_back`.
     fn reprice(&mut self, receipt: &ReceivedBatch, taken_back: u64, cost: Option<UnitValue>) -> Amount {
         let Some(goods) = self.receipts.get_mut(receipt) else { return Some(0) };

@@ -6,7 +6,7 @@ use crate::domain::{
     money::UnitValue,
     prices::{
         Position, Price,
-        costs::{EnteredCosts, RECEIPT_COSTS, RECEIPT_OF_ENTRY, ReceivedBatch},
+        costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, RECEIPT_OF_ENTRY, ReceivedBatch},
     },
     stock::{
         counted::service::{corrections::Correction, journal},
@@ -20,7 +20,10 @@ use medproof_core::{
     identity::{Lot, PackId},
     log::LeafIndex,
 };
-use medproof_platform::{api::problem::Problem, history};
+use medproof_platform::{
+    api::{names, problem::Problem},
+    history,
+};
 use medproof_rules::body::{Act, TradeId, number};
 
 /// The meaning of a movement for the costs.
@@ -71,7 +74,13 @@ impl OriginReader<'_> {
             return Ok(Origin::Other);
         }
         let receipt = RECEIPT_OF_ENTRY.get(book.rows(), &(*member, number))?;
-        Ok(match self.purchase(Position::Journal(number), &self.row.key.lot, receipt, None)? {
+        let root = Correction::root(book.rows(), *member, number)?;
+        let mut purchase = self.purchase(Position::Journal(root), &self.row.key.lot, receipt, None)?;
+        if purchase.cost.is_none() && root != number {
+            let first_lot = names::lot(&journal::entry(book.rows(), *member, root)?.lot)?;
+            purchase.cost = self.purchase(Position::Journal(root), &first_lot, receipt, None)?.cost;
+        }
+        Ok(match purchase {
             Purchase { receipt: Some(batch), .. } if entry.corrects_receipt() => Origin::Amendment(batch),
             purchase => Origin::Purchase(purchase),
         })
@@ -136,7 +145,8 @@ impl OriginReader<'_> {
         }
         let receipt = id.map(|id| (id, product.clone(), lot.clone()));
         let late = self.costs.of_batch(&lot.as_str().to_ascii_uppercase(), Some(at), receipt.as_ref());
-        let cost = price.iter().chain(late).find_map(|price| price.unit_value(self.contents, currency));
+        let own = receipt.clone().map_or(Ok(None), |it| BATCH_COSTS.get(book.rows(), &(*member, it)))?;
+        let cost = own.iter().chain(&price).chain(late).find_map(|price| price.unit_value(self.contents, currency));
         Ok(Purchase { receipt, cost })
     }
 }

@@ -28,6 +28,9 @@ pub(super) struct StatementRow {
     pub(super) lot: String,
     pub(super) contents: PackContents,
     pub(super) figures: ValueColumns<Sum>,
+    /// The opening stock that was imported in the period. It stays apart, so that periods can be joined.
+    #[serde(default)]
+    pub(super) imported: Sum,
 }
 
 /// The running sum of a figure.
@@ -47,7 +50,7 @@ impl Statement {
             let name = |language| name_with_strength(&books.book.index(), books.member, medicine, language);
             let name_en = name(Language::English)?;
             let name_zh = name(Language::Chinese)?;
-            for (key, figures) in figures(books, &mut history)? {
+            for (key, (figures, imported)) in figures(books, &mut history)? {
                 let Some(batch) = history.batches.get(&key) else { continue };
                 let row = StatementRow {
                     name_en: name_en.clone(),
@@ -55,6 +58,7 @@ impl Statement {
                     lot: batch.lot.clone(),
                     contents: batch.contents,
                     figures,
+                    imported,
                 };
                 rows.insert((medicine.clone(), key), row);
             }
@@ -67,7 +71,11 @@ impl Statement {
         let mut rows = BTreeMap::<_, StatementRow>::new();
         for ((product, batch), row) in self.0 {
             let entry = rows.entry((links.main_code(&product).clone(), batch));
-            entry.and_modify(|sum| sum.figures.add(&row.figures)).or_insert(row);
+            let add = |sum: &mut StatementRow| {
+                sum.figures.add(&row.figures);
+                sum.imported = sum.imported.plus(row.imported);
+            };
+            entry.and_modify(add).or_insert(row);
         }
         Self(rows)
     }
@@ -78,9 +86,9 @@ impl Statement {
             row.figures.append(&ValueColumns::default());
         }
         for (key, row) in next.0 {
-            let mut figures = self.0.remove(&key).map(|earlier| earlier.figures).unwrap_or_default();
+            let (mut figures, imported) = self.0.remove(&key).map(|it| (it.figures, it.imported)).unwrap_or_default();
             figures.append(&row.figures);
-            self.0.insert(key, StatementRow { figures, ..row });
+            self.0.insert(key, StatementRow { figures, imported: imported.plus(row.imported), ..row });
         }
         self
     }
@@ -91,28 +99,42 @@ impl Statement {
             let closed = row.figures.closing;
             let own = self.0.get(key).map(|own| own.figures.opening);
             let opening = own.filter(|own| closed.missing > 0 && own.units == closed.units).unwrap_or(closed);
+            row.imported = Sum::default();
             row.figures = ValueColumns { opening, closing: opening, ..ValueColumns::default() };
         }
         previous.followed_by(self)
     }
 }
 
-fn figures(books: &Books, history: &mut MedicineHistory<'_>) -> Result<BTreeMap<BatchKey, ValueColumns<Sum>>, Problem> {
-    let mut figures = BTreeMap::<_, ValueColumns<Sum>>::new();
+/// Returns each batch's figures, and its imported opening stock.
+fn figures(
+    books: &Books,
+    history: &mut MedicineHistory<'_>,
+) -> Result<BTreeMap<BatchKey, (ValueColumns<Sum>, Sum)>, Problem> {
+    let mut figures = BTreeMap::<_, (ValueColumns<Sum>, Sum)>::new();
     for (key, batch) in &history.batches {
-        figures.entry(key.clone()).or_default().opening.add(batch.account.holding.units, batch.account.holding.value());
+        figures
+            .entry(key.clone())
+            .or_default()
+            .0
+            .opening
+            .add(batch.account.holding.units, batch.account.holding.value());
     }
+    let mut unpriced = BTreeMap::<BatchKey, i64>::new();
     history.replay(&mut |key, prices, posting| {
-        let Some(row) = figures.get_mut(key) else { return Ok(()) };
+        let Some((row, imported)) = figures.get_mut(key) else { return Ok(()) };
         match posting {
+            Posting::Opening(units, amount) => imported.add(units, amount),
             Posting::Purchase(units, amount) => row.purchases.add(units, amount),
             Posting::Correction(units, amount) => row.corrections.add(units, amount),
             Posting::Return(units, amount) => row.returns.subtract(units, amount),
             Posting::Loss(units, amount) => row.losses.subtract(units, amount),
             Posting::Sale(movement, amount, _) => {
                 let (units, position) = (movement.flows.dispensed, handovers::sold_at(books, movement)?);
-                let price =
-                    prices.and_then(|prices| prices.at(position)?.unit_value(movement.contents, &books.currency));
+                let price = books.price(prices, position, movement.contents)?;
+                if price.is_none() {
+                    *unpriced.entry(key.clone()).or_default() += units;
+                }
                 row.sales.subtract(-units, amount);
                 row.revenue.add(units, price.map(|price| price.times(units)));
             }
@@ -120,7 +142,12 @@ fn figures(books: &Books, history: &mut MedicineHistory<'_>) -> Result<BTreeMap<
         Ok(())
     })?;
     for (key, batch) in &history.batches {
-        figures.entry(key.clone()).or_default().closing.add(batch.account.holding.units, batch.account.holding.value());
+        let (row, _) = figures.entry(key.clone()).or_default();
+        row.closing.add(batch.account.holding.units, batch.account.holding.value());
+        // Sales without a price that were all undone leave nothing missing.
+        if unpriced.get(key) == Some(&0) {
+            row.revenue.missing = 0;
+        }
     }
     Ok(figures)
 }
@@ -132,7 +159,7 @@ impl Sum {
         self.missing += usize::from(amount.is_none());
     }
 
-    const fn plus(self, other: Self) -> Self {
+    pub(super) const fn plus(self, other: Self) -> Self {
         Self {
             units: self.units + other.units,
             known: self.known.saturating_add(other.known),

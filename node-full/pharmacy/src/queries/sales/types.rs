@@ -190,6 +190,9 @@ pub struct TraceCodeComparison {
     /// The sheets that were not read, because they are hidden or have no codes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unread_sheets: Vec<String>,
+    /// The reading of the list's columns.
+    #[serde(default)]
+    pub columns: Vec<crate::workflows::lists::types::columns::ColumnReading>,
 }
 
 /// One pack that needs attention.

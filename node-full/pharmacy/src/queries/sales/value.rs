@@ -43,7 +43,8 @@ pub fn report(node: &Node, member: MemberId, query: &BalanceQuery) -> Result<Sto
     let format = |amount| format_amount(amount, &report.currency);
     let mut rows = Vec::new();
     let mut sum = ValueColumns::<Sum>::default();
-    for ((product, _), row) in report.read()?.0 {
+    for ((product, _), mut row) in report.read()?.0 {
+        row.figures.opening = row.figures.opening.plus(row.imported);
         sum.all_mut().into_iter().zip(row.figures.all()).for_each(|(sum, figure)| sum.add(0, figure.amount()));
         rows.push(ValueRow {
             product: product_text(&product),

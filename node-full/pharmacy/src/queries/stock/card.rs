@@ -11,13 +11,14 @@ use crate::{
         prices::costs::RECEIPT_OF_ENTRY,
         stock::{
             counted::{
-                service::{batch::signed, journal},
+                service::{batch::signed, journal, restatement::RESTATEMENTS},
                 types::{EntryKind, JournalEntry},
             },
             inventory::{
                 service::book::{CardRow, Location, StockBook, StockKey},
                 types::balance::StockFlows,
             },
+            late::{LATE_MOVEMENTS, LATE_REQUESTS},
             notes::{BATCH_CORRECTED, CORRECTED_SUPPLIERS, MovementNote},
         },
     },
@@ -164,10 +165,21 @@ struct Origin {
 
 /// Returns the origin of a row, or `None` if it only rebooks stock that stays where it is.
 fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
-    if row.key.is_serialised {
-        return event_origin(book, member, row);
+    let mut origin =
+        if row.key.is_serialised { event_origin(book, member, row) } else { entry_origin(book, member, row) }?;
+    if let Some(origin) = &mut origin {
+        let late = LATE_MOVEMENTS.get(book.rows(), &(member, row.key.is_serialised, row.position))?;
+        origin.papers.extend(late.map(|it| it.remark()));
     }
+    Ok(origin)
+}
+
+fn entry_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
     let JournalEntry { kind, staff, countersigner, details, .. } = journal::entry(book.rows(), member, row.position)?;
+    if let Some((_, reason)) = RESTATEMENTS.get(book.rows(), &(member, row.position))? {
+        return Ok(Some(Origin { staff: Some(staff), countersigner, papers: vec![reason], is_correction: true }));
+    }
+    let is_correction = kind == EntryKind::Undo && details.reason.is_some();
     if kind == EntryKind::Receipt && details.serial.is_some() {
         let is_correction = details.reason.as_deref() == Some(BATCH_CORRECTED);
         return Ok(is_correction.then(|| Origin {
@@ -181,7 +193,7 @@ fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Or
     let receipt =
         if kind == EntryKind::Receipt { RECEIPT_OF_ENTRY.get(book.rows(), &(member, row.position))? } else { None };
     let papers = with_supplier(book, member, receipt, papers.collect())?;
-    Ok(Some(Origin { staff: Some(staff), countersigner, papers, is_correction: false }))
+    Ok(Some(Origin { staff: Some(staff), countersigner, papers, is_correction }))
 }
 
 /// Adds the corrected supplier to the papers of a receipt.
@@ -205,7 +217,10 @@ fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
     let papers = match MovementNote::find(book.rows(), member, &body.idempotency)? {
         Some(MovementNote::Identification) => return Ok(None),
         Some(MovementNote::Document(papers)) => papers,
-        Some(MovementNote::Receipt(papers, id)) => with_supplier(book, member, Some(Digest(id)), papers)?,
+        Some(MovementNote::Receipt(mut papers, id)) => {
+            papers.extend(LATE_REQUESTS.get(book.rows(), &(member, Digest(id)))?.map(|late| late.remark()));
+            with_supplier(book, member, Some(Digest(id)), papers)?
+        }
         None => match items::affected_by(&body.act).as_slice() {
             [CanonicalItem::Pack(pack)] => vec![pack.serial.as_str().to_owned()],
             _ => Vec::new(),

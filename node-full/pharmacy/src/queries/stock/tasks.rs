@@ -19,7 +19,11 @@ use crate::{
             usability::{Restriction, Usability},
         },
         settings,
-        stock::{has_had, inventory::service::book::StockBook},
+        stock::{
+            counted::service::corrections::RECOUNTS,
+            has_had,
+            inventory::service::{book::StockBook, wards},
+        },
         trade::service::orders,
     },
     workflows::lists::import::origin::Importer,
@@ -96,6 +100,7 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     tasks.extend(orders::overdue(node, member)?.into_iter().map(overdue));
     tasks.extend(unidentified_medicines(node, index, member)?);
     tasks.extend(prescription_check(node, &index, member)?);
+    tasks.extend(uncertain_stock(&book, member)?);
     tasks.sort_by_key(|task| {
         (!matches!(task.kind, TaskKind::PossibleRecall | TaskKind::UnidentifiedMedicine), task.kind)
     });
@@ -111,6 +116,28 @@ impl StockTask {
         let lot = lot.map(|lot| lot.as_str().to_owned());
         Self { product: Some(product_text(product)), names: Some(BilingualNames::from(info)), lot, ..self }
     }
+}
+
+/// Lists the batches to count again, and those whose pack size has been corrected since.
+fn uncertain_stock(book: &StockBook, member: MemberId) -> Result<Vec<StockTask>, Problem> {
+    let index = book.index();
+    let wards = wards::list(index.view(), member)?;
+    let mut found = BTreeSet::new();
+    for key in RECOUNTS.all(book.rows()).keys() {
+        let ((owner, product, lot), site) = key?;
+        let ward = wards.iter().find(|ward| ward.site == site.0).map(|ward| ward.name.clone());
+        found.extend((owner == member).then_some((TaskKind::Recount, product, lot, ward)));
+    }
+    for (key, _) in book.totals()?.into_iter().filter(|(key, _)| !key.is_serialised) {
+        let sizes = book.contents(&key)?.per_pack.zip(own::contents(&index, member, &key.product)?.per_pack);
+        let booked = sizes.filter(|(booked, stated)| booked != stated).map(|(booked, _)| booked.to_string());
+        found.extend(booked.is_some().then_some((TaskKind::PackSizeDiffers, key.product, key.lot, booked)));
+    }
+    let task = |(kind, product, lot, other)| {
+        let info = own::info(&index, member, &product)?.unwrap_or_default();
+        Ok(StockTask::new(kind, other).about(&product, &info, Some(&lot)))
+    };
+    found.into_iter().map(task).collect()
 }
 
 /// Lists what the prescription check waits for, if it is on.

@@ -192,6 +192,10 @@ pub enum TaskKind {
     UnconfirmedMapping,
     /// Prescriptions are checked, and nobody has chosen `prescription_days`: `POST /v1/settings`.
     PrescriptionValidity,
+    /// A correction has left a batch's stock uncertain. Count it at the ward that `other` names, or else in the store.
+    Recount,
+    /// A counted batch has the pack size `other`, which is not its medicine's: `POST /v1/stock/convert`.
+    PackSizeDiffers,
 }
 
 /// The moves between a member's locations in a period.

@@ -229,6 +229,9 @@ pub struct GoodsReceipt {
     /// The corrections, oldest first. The other fields include them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub corrections: Vec<ReceiptCorrection>,
+    /// The real time of arrival, if it was entered later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<crate::domain::stock::late::LateEntry>,
 }
 
 /// A request to correct a goods receipt.
@@ -255,7 +258,11 @@ pub struct NewReceiptCorrection {
 pub struct ReceiptLineChange {
     /// The line's position in the receipt, from 1.
     pub line: usize,
-    /// The whole packs of a counted line.
+    /// The batch number. It applies to all lines of the batch.
+    pub lot: Option<String>,
+    /// The expiry date of a new batch number, `YYYY-MM-DD`. Defaults to the line's.
+    pub expiry: Option<String>,
+    /// The whole packs of a counted line. A scanned line can only be set to 0.
     pub quantity: Option<u32>,
     /// Its further base units.
     pub loose_units: Option<u32>,

@@ -19,7 +19,8 @@ pub(crate) async fn correct_expiry(
 ) -> Result<Response, Problem> {
     let (correction, call): (ExpiryCorrection, _) =
         (request::json(&context, &bytes)?, request::member_request(&context)?);
-    let receipt = corrections::correct_expiry(app.submitter(), &call, &correction).await?;
+    let receipt =
+        medproof_pharmacy::workflows::corrections::expiry::correct(app.submitter(), &call, &correction).await?;
     let found = lot_warnings(&app.node, &correction.product, &correction.lot, &correction.expiry);
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), found))
 }

@@ -50,6 +50,8 @@ pub(crate) struct ListParams {
     supplier: Option<String>,
     /// `outside` receives new medicines as other companies' goods; `own` registers them as the member's.
     goods: Option<GoodsOrigin>,
+    /// `true` books opening stock, and `false` purchases. By default, a list with quantities is opening stock.
+    opening: Option<bool>,
 }
 
 /// The contents of a preview.
@@ -80,7 +82,9 @@ pub(crate) async fn preview(
         }
         list => (list.map_err(|error| problem(&error, layout.as_ref()))?, None),
     };
-    let plan = block_in_place(|| import::prepare_as(&app.node, context.caller()?.member, list, list_params.goods))?;
+    let plan = block_in_place(|| {
+        import::prepare_stock(&app.node, context.caller()?.member, list, (list_params.goods, list_params.opening))
+    })?;
     let limit = query.most.unwrap_or(MAX_ROWS).min(MAX_ROWS);
     let mut answer = import::preview(&plan, context.language, limit);
     if query.parts.as_deref() == Some("true") {
@@ -142,11 +146,11 @@ pub(crate) async fn remove_mapping(
 
 fn plan(app: &AppState, context: &RequestContext, query: &ListParams, bytes: &[u8]) -> Result<ImportPlan, Problem> {
     let (layout, list) = parse_list(app, context, query, bytes)?;
-    import::prepare_as(
+    import::prepare_stock(
         &app.node,
         context.caller()?.member,
         list.map_err(|error| problem(&error, layout.as_ref()))?,
-        query.goods,
+        (query.goods, query.opening),
     )
 }
 

@@ -87,7 +87,12 @@ pub(crate) fn fix_pack_size(tx: &Transaction<'_>, batch: &BatchKey, size: NonZer
     if let Some(fixed) = PACK_SIZES.get(tx, batch)?.and_then(NonZeroU16::new) {
         return Ok(fixed);
     }
-    PACK_SIZES.insert(tx, batch, &size.get()).map(|()| size)
+    set_pack_size(tx, batch, size).map(|()| size)
+}
+
+/// Replaces the pack size of a batch, which must have no loose units.
+pub(crate) fn set_pack_size(tx: &Transaction<'_>, batch: &BatchKey, size: NonZeroU16) -> Result {
+    PACK_SIZES.insert(tx, batch, &size.get())
 }
 
 /// Returns the expiry date that applies to the member's stock of a batch.

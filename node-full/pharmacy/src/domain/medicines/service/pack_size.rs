@@ -3,7 +3,7 @@
 //! The text is split into terms, each a number with the word after it. Strengths and volumes are dropped, and the
 //! other terms are multiplied if the text says so. Anything else counts as one unit, so the pack is dispensed whole.
 
-use crate::domain::medicines::types::quantity::{BaseUnit, PackContents};
+use crate::domain::medicines::types::quantity::{BaseUnit, Container, PackContents};
 use medproof_basics::error::Result;
 use medproof_core::{identity::ProductCode, info::ProductInfo};
 use medproof_ledger::index::LedgerIndex;
@@ -31,7 +31,13 @@ pub fn pack_contents(info: &ProductInfo) -> PackContents {
     let unit =
         named(Noun::Dose).or_else(|| named(Noun::Container)).or_else(|| container().filter(|_| per_pack.get() == 1));
     let unnamed = if per_pack.get() == 1 { BaseUnit::Pack } else { BaseUnit::Unit };
-    PackContents { unit: unit.unwrap_or(unnamed), per_pack: Some(per_pack) }
+    let container = match text.rsplit_once('/').map(|(_, outer)| outer.trim()).filter(|_| per_pack.get() > 1) {
+        Some("瓶" | "bottle") => Some(Container::Bottle),
+        Some("箱" | "件" | "case") => Some(Container::Carton),
+        Some("袋" | "bag") => Some(Container::Bag),
+        _ => None,
+    };
+    PackContents { unit: unit.unwrap_or(unnamed), per_pack: Some(per_pack), container }
 }
 
 /// Returns [`units_per_pack`] for a product on the ledger, or 1 for an unknown one. `code` may be an alias.

@@ -51,6 +51,9 @@ pub struct PackContents {
     pub unit: BaseUnit,
     /// The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
     pub per_pack: Option<NonZeroU16>,
+    /// The kind of a pack with several units, unless it is a box.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub container: Option<Container>,
 }
 
 /// A quantity in a response.
@@ -79,7 +82,31 @@ pub struct RequestedQuantity {
     pub unit: BaseUnit,
 }
 
+/// A pack that is no box.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "PackContainer")]
+#[non_exhaustive]
+pub enum Container {
+    /// A bottle of tablets.
+    Bottle,
+    /// A carton of bags or bottles.
+    Carton,
+    /// A bag of tablets or sachets.
+    Bag,
+}
+
 impl PackContents {
+    /// Returns the Chinese word for one pack.
+    pub(crate) const fn pack_word(self) -> &'static str {
+        match self.container {
+            Some(Container::Bottle) => "瓶",
+            Some(Container::Carton) => "箱",
+            Some(Container::Bag) => "袋",
+            None => "盒",
+        }
+    }
+
     /// Returns the number of base units in a pack, which is 1 if the unit is the pack.
     pub fn size(self) -> u64 {
         self.per_pack.map_or(1, |size| size.get().into())
@@ -94,7 +121,7 @@ impl PackContents {
             (BaseUnit::Pack, ..) => BaseUnit::Unit,
             (unit, ..) => unit,
         };
-        Self { unit, per_pack: Some(size) }
+        Self { unit, per_pack: Some(size), ..self }
     }
 
     /// Describes a number of base units.
@@ -108,7 +135,7 @@ impl PackContents {
         let sign = if value < 0 { "-" } else { "" };
         let units = |count: u64| format!("{count} {}", self.unit.name(count, language));
         let packs = |count: u64| match language {
-            Language::Chinese => format!("{count} 盒"),
+            Language::Chinese => format!("{count} {}", self.pack_word()),
             _ => format!("{count} {}", BaseUnit::Pack.name(count, language)),
         };
         let total = value.unsigned_abs();
@@ -191,10 +218,11 @@ mod tests {
 
     #[test]
     fn quantities_read_as_packs_and_loose_units() {
-        let tablets = PackContents { unit: BaseUnit::Tablet, per_pack: NonZeroU16::new(24) };
-        let bags = PackContents { unit: BaseUnit::Bag, per_pack: NonZeroU16::new(1) };
+        let tablets = PackContents { unit: BaseUnit::Tablet, per_pack: NonZeroU16::new(24), container: None };
+        let bags = PackContents { unit: BaseUnit::Bag, per_pack: NonZeroU16::new(1), container: None };
         for (contents, value, english, chinese) in [
             (tablets, 54, "2 packs + 6 tablets", "2 盒 + 6 片"),
+            (PackContents { container: Some(Container::Bottle), ..tablets }, 25, "1 pack + 1 tablet", "1 瓶 + 1 片"),
             (tablets, 24, "1 pack", "1 盒"),
             (tablets, -1, "-1 tablet", "-1 片"),
             (tablets, -25, "-(1 pack + 1 tablet)", "-(1 盒 + 1 片)"),

@@ -106,6 +106,12 @@ pub struct EntryDetails {
 }
 
 impl JournalEntry {
+    /// Returns the change in base units at the batch's present pack size.
+    pub(crate) fn units_at(&self, size: u64) -> i64 {
+        let loose = self.units.map_or(0, |it| it.change - self.change * it.contents.size().cast_signed());
+        self.change * size.cast_signed() + loose
+    }
+
     /// Returns true if the entry changes the quantity of an earlier receipt.
     pub(crate) fn corrects_receipt(&self) -> bool {
         self.kind == EntryKind::Receipt && self.details.serial.is_none() && self.details.reason.is_some()

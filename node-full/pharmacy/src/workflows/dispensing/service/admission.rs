@@ -27,6 +27,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::Digest,
+    header::UnixMillis,
     identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -108,7 +109,9 @@ impl Handout<'_> {
         let index = LedgerIndex::new(&view);
         let mut goods =
             Goods { product: &pack.product, lot: None, contents: PackContents::default(), units: 1, counted_box: None };
-        if !(self.is_checked() || self.settings.requires_countersigner) || index.quantity_left(pack)?.is_none() {
+        if !(self.is_checked() || self.settings.requires_countersigner || self.late.is_some())
+            || index.quantity_left(pack)?.is_none()
+        {
             return Ok((amount, goods));
         }
         let history = HistoryReader::new(&index).read(pack)?;
@@ -133,7 +136,9 @@ impl Handout<'_> {
 
     /// Adds the result of the check to the response. It comes from the stored notes, so a retry gets the same.
     pub(super) fn report_check(&self, done: &mut DispensingRecord) -> Result<(), NodeError> {
-        let Some(record) = done.record.as_deref().filter(|_| self.is_checked()) else { return Ok(()) };
+        let Some(record) = done.record.as_deref().filter(|_| self.is_checked() && self.late.is_none()) else {
+            return Ok(());
+        };
         let notes = self.records.notes_of_record(record.parse()?)?.unwrap_or_default();
         let Ok(result) = serde_json::from_value(json!(notes.check)) else { return Ok(()) };
         if notes.override_reason.is_some() {
@@ -156,7 +161,9 @@ impl Handout<'_> {
     fn notes(&self, goods: &Goods<'_>) -> Result<DispensingNotes, Problem> {
         let text = |name, text: &Option<String>| text.as_deref().map(|text| checked_text(name, text)).transpose();
         Ok(DispensingNotes {
-            override_reason: text("override_reason", &self.request.override_reason)?.filter(|_| self.is_checked()),
+            override_reason: text("override_reason", &self.request.override_reason)?
+                .or_else(|| self.late.map(|late| late.reason.clone()))
+                .filter(|_| self.is_checked()),
             reference: text("reference", &self.request.reference)?,
             trace_code: goods.counted_box.map(medproof_lists::printed_code),
             ..DispensingNotes::default()
@@ -171,13 +178,24 @@ impl Handout<'_> {
             return Ok(Ok(()));
         }
         let fill = self.is_checked().then(|| goods.fill());
+        let now = self.node.clock().now();
+        let mut objection = None;
         if let Some(fill) = &fill {
-            let Some(finding) = self.compare(link, goods.product, fill)? else {
+            let time = self.late.map_or(now, |late| UnixMillis(late.time_ms));
+            let Some(finding) = self.compare(link, (goods.product, fill), time)? else {
                 return Ok(Err(invalid::parameter("prescription").because("invalid.prescription-id")));
             };
             if let Some(problem) = finding.refusal(notes.override_reason.is_some()) {
                 finding.lines.iter().try_for_each(|line| link.log_read(*line))?;
                 return Ok(Err(problem));
+            }
+            if self.late.is_some() {
+                let today = self.compare(link, (goods.product, fill), now)?;
+                objection = [&finding]
+                    .into_iter()
+                    .chain(&today)
+                    .find(|it| !it.outcome.passes())
+                    .and_then(|it| it.refusal(false));
             }
             notes.prescription = finding.line.map(|id| id.to_string());
             notes.check = json!(finding.outcome.result()).as_str().map(str::to_owned);
@@ -193,6 +211,7 @@ impl Handout<'_> {
         {
             return Ok(Err(problem));
         }
+        self.note_late(link.transaction(), goods, objection)?;
         link.save(notes, fill.map(|fill| (self.call.id, fill)))?;
         RequestActor::insert(link.transaction(), &self.call, false).map(Ok)
     }
@@ -201,8 +220,8 @@ impl Handout<'_> {
     fn compare(
         &self,
         link: &DispensingLink<'_>,
-        product: &ProductCode,
-        fill: &Fill,
+        (product, fill): (&ProductCode, &Fill),
+        time: UnixMillis,
     ) -> Result<Option<Finding>, NodeError> {
         let member = self.call.caller.member;
         let is_other =
@@ -215,7 +234,7 @@ impl Handout<'_> {
                 return Ok(None);
             }
         }
-        check(self.node, (member, &self.settings), (product, fill), &lines, chosen).map(Some)
+        check((self.node, time), (member, &self.settings), (product, fill), &lines, chosen).map(Some)
     }
 }
 

@@ -9,6 +9,7 @@
 use super::{counted_box::BOX_ENTRIES, scanned_pack, sync};
 use crate::{
     domain::{
+        controlled,
         medicines::service::{changes, links, own},
         restrictions::{
             enforcement, notices,
@@ -80,6 +81,25 @@ pub struct Intent {
     expiry: u32,
     subject: String,
     staff: Vec<StaffRole>,
+    /// Set if the pack's receipt was corrected: whether the pack is certainly of the right batch.
+    #[serde(default)]
+    is_certain: Option<bool>,
+}
+
+/// Stores the job for a pack whose receipt is corrected. Its patients' records follow even if the pack cannot.
+pub(crate) fn follow_receipt(
+    tx: &Transaction<'_>,
+    caller: &Caller,
+    pack: PackId,
+    (lot, expiry): (&Lot, Day),
+    is_certain: bool,
+) -> Result<(), Problem> {
+    let call = actor::ensure_request_id(MemberRequest { caller, role: None, id: Digest::ZERO })?;
+    RequestActor::insert(tx, &call, false)?;
+    let Caller { subject, staff, .. } = caller.clone();
+    let intent =
+        Intent { lot: lot.as_str().to_owned(), expiry: expiry.0, subject, staff, is_certain: Some(is_certain) };
+    Ok(BatchCorrection::PENDING.insert(tx, &(caller.member, pack, call.id), &intent)?)
 }
 
 /// Moves a pack to the batch that is printed on it.
@@ -144,12 +164,13 @@ fn plan(
         (None, Some(expiry)) => (typed, expiry),
         (None, None) => return Err(invalid::parameter("expiry").because("invalid.new-batch-expiry")),
     };
+    controlled::require_countersigner_for(&index, call.caller.member, [(&pack.product, Some(&lot), None)])?;
     let Caller { subject, staff, .. } = call.caller.clone();
-    Ok(Intent { lot: lot.as_str().to_owned(), expiry: expiry.0, subject, staff })
+    Ok(Intent { lot: lot.as_str().to_owned(), expiry: expiry.0, subject, staff, is_certain: None })
 }
 
 /// Finds a batch's spelling and expiry date under any code of the medicine.
-fn known_batch(
+pub(crate) fn known_batch(
     index: &LedgerIndex<'_>,
     member: MemberId,
     product: &ProductCode,
@@ -207,10 +228,26 @@ impl Job for BatchCorrection<'_> {
     async fn advance(&self, (member, pack, id): &Self::Key, intent: &Intent) -> Result<Option<Self::Output>, Problem> {
         let caller =
             Caller { subject: intent.subject.clone(), member: *member, staff: intent.staff.clone(), purpose: None };
-        match self.send(MemberRequest { caller: &caller, role: None, id: *id }, pack, intent).await {
-            Err(problem) if problem.is_server_error() => Err(problem),
-            result => Ok(Some(result.map(|()| intent.clone()))),
+        let node = self.submitter.node;
+        let right = &names::lot(&intent.lot)?;
+        let revise = |batches| block_in_place(|| sync::revise_records(node, self.records, &caller, pack, batches));
+        let Some(wrong) = &LedgerIndex::new(&node.view()).lot_of(pack)? else {
+            return Ok(Some(Err(Problem::new(Rule::PackAbsent))));
+        };
+        if intent.is_certain == Some(false) {
+            revise((right, None))?;
+        } else if let Err(problem) =
+            self.send(MemberRequest { caller: &caller, role: None, id: *id }, pack, intent).await
+        {
+            if problem.is_server_error() {
+                return Err(problem);
+            }
+            if intent.is_certain.is_none() {
+                return Ok(Some(Err(problem)));
+            }
+            revise((&wrong.lot, Some((right, Day(intent.expiry)))))?;
         }
+        Ok(Some(Ok(intent.clone())))
     }
 
     fn finish(
@@ -220,6 +257,7 @@ impl Job for BatchCorrection<'_> {
         result: Self::Output,
     ) -> Result<(), Problem> {
         match result {
+            Ok(Intent { is_certain: Some(_), .. }) => changes::note(tx, *member, &pack.product)?,
             Ok(intent) => {
                 changes::note(tx, *member, &pack.product)?;
                 let booking = Booking { member: *member, staff: &intent.subject, request: *id };

@@ -8,7 +8,7 @@
 use super::{Handout, admission::Goods, record::Given, returns, sync};
 use crate::domain::{
     restrictions::{boxes, usability::Usability},
-    stock::counted::service::returned_boxes,
+    stock::{counted::service::returned_boxes, late},
 };
 use crate::{
     domain::{
@@ -78,7 +78,7 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
     };
     let (view, site) = (node.view(), handout.location()?);
     let contents = named.batch.stock(&view, &LedgerIndex::new(&view), call.caller.member, site)?.contents;
-    if Dispensing::find(&view, call.caller.member, &call.id)?.is_none() {
+    if handout.late.is_none() && Dispensing::find(&view, call.caller.member, &call.id)?.is_none() {
         let usability = Usability::new(node, LedgerIndex::new(&view), call.caller.member);
         usability.require_no_recalled_box(&named.batch.product, &named.batch.lot)?;
     }
@@ -89,7 +89,8 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
         amount => amount.unwrap_or(released),
     };
     let allows_shortfall = request.quantity.is_none() || request.allow_shortfall;
-    block_in_place(|| book(handout, Demand { named: &named, site, amount, allows_shortfall }, None)).map(Some)
+    block_in_place(|| book(handout, Demand { allows_shortfall, ..handout.demand(&named, site, amount) }, None))
+        .map(Some)
 }
 
 /// Books a demand and writes its record. `counted_box` is the scanned box, if it does not go on the ledger.
@@ -253,12 +254,15 @@ pub(super) fn update_record(
         product: &batch.product,
         pack: pack.as_ref(),
         lot: &batch.lot,
-        time: UnixMillis(entry.time_ms),
+        time: late::real_time(&view, (member, Digest(dispensing.id)), UnixMillis(entry.time_ms))?,
         amount: (dispensing.amount, unit),
         is_one_unit: u64::from(dispensing.amount) * dispensing.factor(contents) == 1,
     };
     let build = |patient| given.to_fhir(&index, patient);
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
+    for lot in dispensing.possible_lots.iter().filter(|_| record.is_some()) {
+        records.add_possible_batch(AccessContext { caller: &caller, now }, &key, lot)?;
+    }
     if let Some(number) = dispensing.corrected_entry.filter(|_| record.is_some()) {
         let caller = Caller { subject: bulk::journal::entry(&view, member, number)?.staff, ..caller };
         records.correct_batch(
@@ -340,7 +344,7 @@ fn find(node: &Node, member: MemberId, name: BatchName<'_>) -> Result<Option<Nam
     name.find(&LedgerIndex::new(&node.view()), member)
 }
 
-fn link_key(node: &Node, member: MemberId, id: &Digest, batch: &Batch) -> DispensingKey {
+pub(super) fn link_key(node: &Node, member: MemberId, id: &Digest, batch: &Batch) -> DispensingKey {
     DispensingKey::new(member, id, &LedgerIndex::new(&node.view()).paths().lot(&batch.product, &batch.lot))
 }
 

@@ -15,14 +15,18 @@ use crate::{
             stock_holds,
             usability::{Purpose, Restriction, Usability},
         },
-        stock::counted::{
-            service::{
-                batch::{Amount, Batch, signed},
-                dispensing::{self as journal, Demand},
-                scan::{self, CountedBox},
-                writer::{self, Booking, JournalWriter},
+        stock::{
+            counted::{
+                service::{
+                    batch::{Amount, Batch, signed},
+                    corrections::Moment,
+                    dispensing as journal,
+                    scan::{self, CountedBox, NamedBatch},
+                    writer::{self, Booking, JournalWriter},
+                },
+                types::{EntryDetails, EntryKind},
             },
-            types::{EntryDetails, EntryKind},
+            inventory::service::book::Location,
         },
     },
     workflows::{
@@ -31,6 +35,7 @@ use crate::{
             service::adapters,
             types::{DeliveryLine, NewDelivery},
         },
+        stocktakes,
     },
 };
 use medproof_basics::{
@@ -96,7 +101,9 @@ pub(super) async fn dispense(
     let (node, member) = (handout.node, handout.call.caller.member);
     let scanned = scan::unrecorded_pack(&LedgerIndex::new(&node.view()), &handout.request.code)?;
     let Some((pack, _)) = scanned else { return Ok(None) };
-    Usability::new(node, LedgerIndex::new(&node.view()), member).require_box(&pack)?;
+    if handout.late.is_none() {
+        Usability::new(node, LedgerIndex::new(&node.view()), member).require_box(&pack)?;
+    }
     let key = (member, pack);
     if !Identification::PENDING.contains(&node.view(), &key)? {
         let found = block_in_place(|| {
@@ -123,10 +130,7 @@ fn begin(
     let (node, call, batch, site) = (handout.node, handout.call, &named.batch, handout.location()?);
     let (member, view) = (call.caller.member, node.view());
     let index = LedgerIndex::new(&view);
-    batch.require_usable(node, member, Purpose::HandOut, named.printed_expiry)?;
-    if stock_holds::on_box(&index, member, pack)?.is_some() {
-        return Err(Restriction::Hold.problem());
-    }
+    let stays_counted = stays_counted(handout, pack, named)?;
     let stock = batch.stock(&view, &index, member, site)?;
     let loose = handout.amount_from(stock.contents)?.map(|units| u64::from(units.get()));
     if loose.is_some_and(|units| units > stock.contents.size()) {
@@ -148,10 +152,14 @@ fn begin(
     handout.link(&DispensingKey::new(member, &call.id, &index.paths().pack(pack)), &goods)?;
     let delivery = delivery(&index, member, (pack, batch), (site, stock.contents))?;
     let is_booked = !writer::booked_under(&view, member, &call.id, EntryKind::Dispense)?.is_empty();
-    if is_booked || stock.free() < stock.contents.size() || !adapters::can_record(node, member, &delivery)? {
+    if is_booked
+        || stays_counted
+        || stock.free() < stock.contents.size()
+        || !adapters::can_record(node, member, &delivery)?
+    {
         let amount =
             loose.filter(|_| stock.contents.size() > 1).map_or(Amount::packs(1), |loose| Amount { packs: 0, loose });
-        return counted::book(handout, Demand { named, site, amount, allows_shortfall: false }, Some(pack)).map(Some);
+        return counted::book(handout, handout.demand(named, site, amount), Some(pack)).map(Some);
     }
     warnings.extend((stock.held > 0).then_some(Warning::PartOnHold));
     let intent = Intent {
@@ -177,6 +185,22 @@ fn begin(
         Ok(Identification::PENDING.insert(journal.tx, &key, &intent)?)
     })?;
     Ok(None)
+}
+
+/// Refuses a box that must not be handed out. A late entry stays in the journal instead, as it does after a count.
+fn stays_counted(handout: &Handout<'_>, pack: &PackId, named: &NamedBatch) -> Result<bool, Problem> {
+    let NamedBatch { batch, printed_expiry, .. } = named;
+    let member = handout.call.caller.member;
+    let view = handout.node.view();
+    if let Some(late) = handout.late {
+        let counted = Moment::late(late).next_count(&view, &(batch.key(member), handout.location()?))?;
+        let location = Location::of_site(handout.node, handout.location()?);
+        return Ok(counted.is_some()
+            || stocktakes::service::is_running(&view, member, location)?
+            || handout.require_usable(&batch.product, &batch.lot, late).is_err());
+    }
+    batch.require_usable(handout.node, member, Purpose::HandOut, *printed_expiry)?;
+    stock_holds::on_box(&LedgerIndex::new(&view), member, pack)?.map_or(Ok(false), |_| Err(Restriction::Hold.problem()))
 }
 
 /// Describes the box as a delivery of one pack, under the spelling of its batch that the ledger has for its own code.
@@ -233,7 +257,7 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
         product: &batch.product,
         pack: Some(pack),
         lot: &batch.lot,
-        time: UnixMillis(time_ms),
+        time: UnixMillis(handout.late.map_or(time_ms, |late| late.time_ms)),
         amount: (amount, intent.contents.unit),
         is_one_unit: amount == 1,
     };
@@ -398,7 +422,7 @@ fn serial_details(pack: &PackId) -> EntryDetails {
 }
 
 /// The number of the journal entry that took each box out of the counted stock.
-pub(super) const BOX_ENTRIES: Table<(MemberId, PackId), u64> = Table::new("counted-box");
+pub(crate) const BOX_ENTRIES: Table<(MemberId, PackId), u64> = Table::new("counted-box");
 
 /// The time that the counter waits for the ledger.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);

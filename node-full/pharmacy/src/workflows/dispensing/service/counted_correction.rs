@@ -1,15 +1,12 @@
 //! Corrects the batch of a dispensing from counted stock. It keeps its patient, time, price and prescription.
 //!
-//! Like a pack, it can move into a recalled batch, but never out of a restricted one.
+//! Only quality assurance moves it out of a restricted batch, whose list then keeps the patient as possibly affected.
 
-use super::{counted, witnessed};
+use super::{batch_correction, counted, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::{changes, links, own},
-        restrictions::{
-            notices, spoiled,
-            usability::{Restriction, Usability},
-        },
+        restrictions::{notices, spoiled, usability::Usability},
         stock::counted::{
             service::{
                 Booking,
@@ -24,10 +21,17 @@ use crate::{
     },
     workflows::dispensing::types::{DispensingCorrection, DispensingRecord},
 };
-use medproof_basics::caller::Caller;
+use medproof_basics::caller::{Caller, StaffRole};
 use medproof_core::{hash::Digest, identity::Lot};
-use medproof_ledger::node::Node;
-use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, CanonicalItem},
+    node::Node,
+};
+use medproof_platform::{
+    api::{invalid, names, problem::Problem},
+    history,
+};
 use medproof_records::PatientRecordStore;
 
 /// Moves a dispensing to the right batch, in the books and in the patient's record. Repeating it changes nothing.
@@ -41,11 +45,14 @@ pub fn correct(
     let id = &witnessed::parse_id(&request.dispensing)?;
     let lot = names::lot(request.lot.trim())?;
     let reason = checked_text("reason", Some(&request.reason))?.ok_or_else(|| invalid::missing("reason"))?;
+    if Dispensing::find(&node.view(), member, id)?.is_none() {
+        return correct_pack(node, records, caller, (id, &lot));
+    }
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Dispense, |journal| {
         let is_scanned = returned_boxes::box_of(journal.tx, member, id)?.is_some();
         let dispensing = Dispensing::find(journal.tx, member, id)?.filter(|_| !is_scanned);
-        let dispensing =
+        let mut dispensing =
             dispensing.ok_or_else(|| invalid::parameter("dispensing").because("invalid.correction-serial"))?;
         let (entry, wrong) = dispensing.entry_and_batch(node)?;
         if wrong.lot.is_same(&lot) {
@@ -55,7 +62,12 @@ pub fn correct(
                 .ok_or_else(|| invalid::value("lot", lot.as_str(), "invalid.same-batch"));
         }
         let right = received_batch(journal, &wrong, &lot)?;
-        require_unrestricted(node, journal, &wrong, entry.time_ms)?;
+        if Usability::new(node, journal.index, member).is_restricted(&wrong.product, &wrong.lot)?
+            || spoiled::has_units(journal.tx, &wrong.key(member), entry.time_ms)?
+        {
+            require_quality_staff(caller, &wrong.lot)?;
+            dispensing.possible_lots.insert(wrong.lot.as_str().to_owned());
+        }
         witnessed::require_countersigner(node, member, (id, ""), true)?;
         changes::note(journal.tx, member, &right.product)?;
         reversal::rebook(node, journal, dispensing, &right, &reason)
@@ -83,17 +95,38 @@ fn received_batch(journal: &JournalWriter<'_>, wrong: &Batch, lot: &Lot) -> Resu
     Err(invalid::value("lot", lot.as_str(), "invalid.correction-batch"))
 }
 
-/// Refuses to take a patient off the list of a recall, a hold or a temperature excursion.
-fn require_unrestricted(node: &Node, journal: &JournalWriter<'_>, batch: &Batch, time_ms: u64) -> Result<(), Problem> {
-    let member = journal.booking.member;
-    let usability = Usability::new(node, journal.index, member);
-    let restrictions = usability.restrictions(&batch.product, &batch.lot)?;
-    if restrictions.iter().any(|it| !matches!(it, Restriction::Expired { .. }))
-        || usability.require_no_recalled_box(&batch.product, &batch.lot).is_err()
-        || spoiled::has_units(journal.tx, &batch.key(member), time_ms)?
-    {
-        return Err(invalid::value("dispensing", batch.lot.as_str(), "invalid.correction-restricted")
-            .advise("advice.correction-restricted"));
+/// Refuses a change to a restricted batch by anybody but quality assurance.
+pub(crate) fn require_quality_staff(caller: &Caller, lot: &Lot) -> Result<(), Problem> {
+    if caller.staff.contains(&StaffRole::Qa) {
+        return Ok(());
     }
-    Ok(())
+    Err(invalid::value("lot", lot.as_str(), "invalid.correction-restricted"))
+}
+
+/// Corrects only the records of a pack that cannot leave its restricted batch on the ledger.
+fn correct_pack(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    (id, lot): (&Digest, &Lot),
+) -> Result<DispensingRecord, Problem> {
+    let refusal = || invalid::parameter("dispensing").because("invalid.correction-serial");
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let event = index.find_by_request(caller.member, id)?.ok_or_else(refusal)?;
+    let items = items::affected_by(&history::act_at(&index, event)?);
+    let [CanonicalItem::Pack(pack)] = items.as_slice() else { return Err(refusal()) };
+    let wrong = index.lot_of(pack)?.ok_or_else(refusal)?.lot;
+    if own::batch_recorder(&index, &pack.product, &wrong)?.is_none()
+        || Usability::new(node, index, caller.member).restrictions(&pack.product, &wrong)?.is_empty()
+    {
+        return Err(refusal());
+    }
+    require_quality_staff(caller, &wrong)?;
+    witnessed::require_countersigner(node, caller.member, (id, &medproof_lists::printed_code(pack)), true)?;
+    let right = batch_correction::known_batch(&index, caller.member, &pack.product, lot)?;
+    let (right, expiry) = right.ok_or_else(|| invalid::value("lot", lot.as_str(), "invalid.correction-batch"))?;
+    sync::revise_records(node, records, caller, pack, (&wrong, Some((&right, expiry))))?;
+    node.db().write(caller.member, |tx| changes::note(tx, caller.member, &pack.product))?;
+    Ok(DispensingRecord { record: None, record_type: None, ..super::completed(node, records, pack, id)? })
 }

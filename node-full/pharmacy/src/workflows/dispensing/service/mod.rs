@@ -13,6 +13,7 @@ pub mod batch_correction;
 pub mod counted;
 pub mod counted_box;
 pub mod counted_correction;
+mod late;
 pub mod lost;
 mod record;
 pub mod reported;
@@ -25,7 +26,10 @@ pub mod witnessed;
 use crate::{
     domain::{
         action::ActionParams,
-        medicines::{service::own, types::quantity::PackContents},
+        medicines::{
+            service::own,
+            types::quantity::{BaseUnit, PackContents},
+        },
         pack_history as history,
         pack_history::HistoryReader,
         prescriptions::entry::patient_id,
@@ -33,8 +37,12 @@ use crate::{
         scanned,
         settings::{self, PharmacySettings},
         stock::{
-            counted::{service::batch::Amount, types::BatchName},
+            counted::{
+                service::{batch::Amount, dispensing::Demand, scan::NamedBatch},
+                types::BatchName,
+            },
             handover,
+            late::LateEntry,
         },
     },
     workflows::{
@@ -78,6 +86,7 @@ struct Handout<'a> {
     /// The site that the query names, which defaults to the store.
     site: SiteId,
     request: &'a DispenseRequest,
+    late: Option<&'a LateEntry>,
 }
 
 impl Handout<'_> {
@@ -130,6 +139,12 @@ impl Handout<'_> {
         Ok(handover::scan_warning(self.node, member, [self.request.code.as_str()]).is_some())
     }
 
+    /// Builds a demand on counted stock.
+    fn demand<'d>(&'d self, named: &'d NamedBatch, site: SiteId, amount: Amount) -> Demand<'d> {
+        let is_whole = self.request.quantity.is_some_and(|quantity| quantity.unit == BaseUnit::Pack);
+        Demand { named, site, amount, allows_shortfall: false, is_whole, late: self.late }
+    }
+
     fn context(&self) -> AccessContext<'_> {
         AccessContext { caller: self.call.caller, now: self.node.clock().now() }
     }
@@ -144,13 +159,24 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     params: S,
     request: &DispenseRequest,
 ) -> Result<DispensingRecord, Problem> {
+    dispense_at(submitter, records, call, params, (request, None)).await
+}
+
+/// Like [`dispense`], also for a late entry. A failed check of that raises an alert instead of refusing it.
+pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    call: MemberRequest<'_>,
+    params: S,
+    (request, late): (&DispenseRequest, Option<&LateEntry>),
+) -> Result<DispensingRecord, Problem> {
     let call = actor::ensure_request_id(call)?;
     if request.amount.is_some() && request.quantity.is_some() {
         return Err(invalid::parameter("amount").because("invalid.amount-and-quantity"));
     }
     let (node, patient) = (submitter.node, patient_id(&request.patient)?);
     let settings = settings::read(&node.view(), call.caller.member)?;
-    let handout = Handout { node, submitter, settings, records, call, patient, site: params.site()?, request };
+    let handout = Handout { node, submitter, settings, records, call, patient, site: params.site()?, request, late };
     let _running = handout.mark_running().await;
     let mut warnings = Vec::new();
     let mut done = match counted_box::dispense(submitter, &handout, &mut warnings).await? {
@@ -158,6 +184,7 @@ pub async fn dispense<S: ActionParams<Error = Problem> + Copy>(
         None => hand_out(submitter, &handout, params).await?,
     };
     done.warnings.extend(warnings);
+    done.warnings.extend(handout.report_late()?);
     // The dispensing is booked, so a failure to find its warnings must not fail the request.
     if records.is_deceased(call.caller.member, patient).unwrap_or(false) {
         done.warnings.push(Warning::DeceasedPatient);
@@ -181,6 +208,9 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
         return Ok(done);
     }
     let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
+    if let Some(done) = late::dispense_off_ledger(handout, &pack)? {
+        return Ok(done);
+    }
     if let Some(done) = returned_box::dispense(handout, &pack).await? {
         return Ok(done);
     }

@@ -5,7 +5,7 @@ use crate::{
     domain::{
         restrictions::{boxes, usability::Usability},
         scanned,
-        stock::counted::service::{batch::Amount, dispensing::Demand, returned_boxes, scan::NamedBatch},
+        stock::counted::service::{batch::Amount, returned_boxes, scan::NamedBatch},
     },
     workflows::dispensing::types::DispensingRecord,
 };
@@ -48,5 +48,5 @@ fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>
     node.db().write(member, |tx| returned_boxes::reserve(tx, member, pack, call.id))?;
     let amount = if contents.size() > 1 { Amount { packs: 0, loose: units } } else { Amount::packs(units) };
     let named = NamedBatch { batch, printed_expiry: None };
-    counted::book(handout, Demand { named: &named, site, amount, allows_shortfall: false }, Some(pack)).map(Some)
+    counted::book(handout, handout.demand(&named, site, amount), Some(pack)).map(Some)
 }

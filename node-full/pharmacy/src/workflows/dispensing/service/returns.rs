@@ -14,9 +14,9 @@ use crate::{
         },
         stock::counted::{
             service::{
-                batch::{Amount, Batch, signed},
+                batch::{Amount, signed},
                 dispensing::{self as journal, Reversal},
-                location, scan,
+                location,
                 writer::{self, JournalWriter},
             },
             types::EntryKind,
@@ -39,7 +39,6 @@ use medproof_platform::{
 };
 use medproof_records::PatientRecordStore;
 use medproof_rules::{Rule, body::SiteId};
-use std::num::NonZeroU16;
 
 /// Books a return and updates the patient's record.
 pub fn book(
@@ -109,18 +108,7 @@ fn append(
     if outstanding == 0 || amount > outstanding {
         return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
     }
-    let lot = index.lot_of(pack)?.ok_or_else(|| Problem::new(Rule::LotAbsent))?.lot;
-    let mut batch = Batch::find(&index, &pack.product, &lot)?;
-    // Join the boxes that are counted under a linked code. A second line would hide them from scans of this code.
-    for counted in scan::in_stock(&index, member, &pack.product, Some(&lot))? {
-        if journal.stock(&counted, site)?.contents.size() == u64::from(dispensing.full) {
-            batch = counted;
-            break;
-        }
-    }
-    if let Some(full) = NonZeroU16::new(dispensing.full).filter(|full| full.get() > 1) {
-        own::fix_pack_size(journal.tx, &batch.key(member), full)?;
-    }
+    let batch = journal.batch_of_pack(pack, dispensing.full, site)?;
     // A pack that was registered as one unit comes back whole.
     let factor = if dispensing.full == 1 { journal.stock(&batch, site)?.contents.size() } else { 1 };
     let units = u64::from(amount) * factor;

@@ -8,8 +8,13 @@ use super::{lost, record::Given};
 use crate::domain::{
     medicines::service::own,
     pack_history::{DispensingEvent, HistoryReader},
+    stock::{
+        counted::service::{Booking, surplus},
+        late,
+    },
 };
 use medproof_basics::{
+    caller::Caller,
     code::Code,
     db::Transaction,
     error::{NodeError, Result},
@@ -17,7 +22,7 @@ use medproof_basics::{
 use medproof_core::{
     event::EventKind,
     hash::Digest,
-    identity::{MemberId, PackId},
+    identity::{Day, Lot, MemberId, PackId},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -87,6 +92,9 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
                 correct_records(node, records, &index, &pack, &body.idempotency)?;
                 continue;
             }
+            if is_reversal {
+                explain_surplus(node, head.member, &body.idempotency, &pack)?;
+            }
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
             if !is_reversal && (!records.is_linked(&key)? || records.is_recorded(&key)?) {
                 continue;
@@ -99,6 +107,12 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
         }
     }
     Ok(())
+}
+
+/// Takes back the surplus that the undo `request` explains.
+pub(super) fn explain_surplus(node: &Node, member: MemberId, request: &Digest, pack: &PackId) -> Result {
+    let booking = Booking { member, staff: &actor_of(node, member, request)?.subject, request: Digest::ZERO };
+    surplus::explain(node, booking, pack).map_err(|problem| NodeError::new(problem.known().unwrap_or(Code::NodeStore)))
 }
 
 /// Writes a pack's batch into the records of all its dispensings.
@@ -119,6 +133,27 @@ fn correct_records(
         let context = AccessContext { caller: &caller, now: node.clock().now() };
         let key = DispensingKey::new(member, &dispensing.id, &index.paths().pack(pack));
         records.correct_batch(context, &key, leaf.lot.as_str(), own::expiry(index, member, &pack.product, &leaf)?)?;
+    }
+    Ok(())
+}
+
+/// Adds a `possible` batch to the records of a pack that stays as it is on the ledger, and gives them the `right` one.
+pub(super) fn revise_records(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    pack: &PackId,
+    (possible, right): (&Lot, Option<(&Lot, Day)>),
+) -> Result {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let context = AccessContext { caller, now: node.clock().now() };
+    for dispensing in HistoryReader::new(&index).read(pack)?.dispensings {
+        if update_record(node, records, &index, pack, &dispensing)?.is_some() {
+            let key = DispensingKey::new(caller.member, &dispensing.id, &index.paths().pack(pack));
+            records.add_possible_batch(context, &key, possible.as_str())?;
+            right.iter().try_for_each(|(lot, expiry)| records.correct_batch(context, &key, lot.as_str(), *expiry))?;
+        }
     }
     Ok(())
 }
@@ -184,7 +219,7 @@ fn build_record(
         product: &pack.product,
         pack: Some(pack),
         lot: &leaf.lot,
-        time: dispensing.head.time,
+        time: late::real_time(index.view(), (member, dispensing.id), dispensing.head.time)?,
         amount: (dispensing.amount, unit),
         is_one_unit: dispensing.amount == 1,
     };

@@ -86,7 +86,9 @@ pub async fn undo(
     counted::refuse_location(request.location.as_deref())?;
     let pack = scanned_pack(&LedgerIndex::new(&submitter.node.view()), &request.code)?;
     let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
-    reversal.send(submitter, actor::ensure_request_id(call)?).await?;
+    let call = actor::ensure_request_id(call)?;
+    reversal.send(submitter, call).await?;
+    block_in_place(|| sync::explain_surplus(submitter.node, call.caller.member, &call.id, &reversal.pack))?;
     holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     let done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;

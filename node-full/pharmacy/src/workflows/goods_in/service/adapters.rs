@@ -81,6 +81,13 @@ pub(crate) async fn record(
     delivery: &NewDelivery,
 ) -> Result<(), Problem> {
     let plan = block_in_place(|| Plan::new(submitter.node, call.caller.member, delivery, Source::GoodsIn));
-    events::record_outside_goods(submitter, call, delivery, Language::English, &MovementNote::Identification).await?;
+    events::record_outside_goods(
+        submitter,
+        call,
+        (delivery, Source::GoodsIn),
+        Language::English,
+        &MovementNote::Identification,
+    )
+    .await?;
     events::issue_to_wards(submitter, call, &plan, &MovementNote::Identification).await
 }

@@ -5,7 +5,11 @@ use crate::{
     domain::{
         medicines::service::links,
         money::{Money, UnitValue, format_amount},
-        prices::{Price, costs::RECEIPT_COSTS, types::DeliveryPrice},
+        prices::{
+            Price,
+            costs::{BATCH_COSTS, RECEIPT_COSTS},
+            types::DeliveryPrice,
+        },
         settings,
         trade::service::orders::receipts::Purchase,
     },
@@ -39,15 +43,16 @@ pub(super) fn save(
     for line in receipt.lines.iter_mut().filter(|line| line.action != ReceiptAction::InStock) {
         let product = names::product(&line.product)?;
         let price = costs.get(&product).map(|cost| Price::new(*cost, &currency, None));
+        let own = BATCH_COSTS.get(tx, &(call.caller.member, (call.id, product.clone(), names::lot(&line.lot)?)))?;
         RECEIPT_COSTS.set(tx, &(call.caller.member, call.id, product), price.as_ref())?;
-        line.price = price.map(|price| price.price);
+        line.price = own.or(price).map(|price| price.price);
     }
     add_amounts(receipt, currency);
     Ok(())
 }
 
 /// Computes the amounts and the total from the receipt's prices.
-pub(super) fn add_amounts(receipt: &mut GoodsReceipt, currency: String) {
+pub(crate) fn add_amounts(receipt: &mut GoodsReceipt, currency: String) {
     let mut total = Some(0);
     for line in receipt.lines.iter_mut().filter(|line| line.action != ReceiptAction::InStock) {
         let value = line.price.as_deref().and_then(Money::parse).zip(line.quantity.as_ref());

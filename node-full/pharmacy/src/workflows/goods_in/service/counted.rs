@@ -7,10 +7,13 @@ use super::{
 use crate::{
     domain::{
         restrictions::{stock_holds::StoredHold, types::HoldReason},
-        stock::counted::service::{
-            BookedLine, Delivery, append_receipt,
-            batch::{Amount, Batch},
-            writer::JournalWriter,
+        stock::{
+            counted::service::{
+                Arrival, BookedLine, Delivery, append_receipt,
+                batch::{Amount, Batch},
+                writer::JournalWriter,
+            },
+            late::LATE_REQUESTS,
         },
     },
     workflows::goods_in::types::ReceiptAction,
@@ -41,7 +44,9 @@ pub(super) fn book(
             None => lines.push(line),
         }
     }
-    append_receipt(node, journal, papers, &lines)?;
+    let late = LATE_REQUESTS.get(journal.tx, &(journal.booking.member, journal.booking.request))?;
+    let usual = if source == Source::Opening { Arrival::Opening } else { Arrival::Now };
+    append_receipt(node, journal, (papers, late.as_ref().map_or(usual, Arrival::Late)), &lines)?;
     for (line, sentence) in quarantined {
         let batch = Batch::find(&journal.index, &line.product, &line.lot)?;
         let contents = journal.stock(&batch, line.site)?.contents;

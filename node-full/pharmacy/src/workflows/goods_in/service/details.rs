@@ -228,6 +228,9 @@ impl Planner<'_> {
             Some(_) => {}
         }
         match leaf {
+            None if self.usability().has_passed(expiry) && self.node.ledger().rules_version(self.index.view())? < 5 => {
+                return Err(Problem::new(Rule::Expired));
+            }
             None => drop(self.plan.new_lots.insert(batch.clone(), expiry)),
             Some(_) if own::batch_recorder(&self.index, product, lot)?.is_none() => return Ok(()),
             Some(_) => {}

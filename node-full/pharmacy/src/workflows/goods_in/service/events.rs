@@ -64,13 +64,13 @@ pub(super) async fn confirm_shipments(
 pub(super) async fn record_outside_goods(
     submitter: Submitter<'_>,
     call: MemberRequest<'_>,
-    delivery: &NewDelivery,
+    (delivery, source): (&NewDelivery, Source),
     language: Language,
     note: &MovementNote,
 ) -> Result<(), Problem> {
     for _ in 0..MAX_STAGES {
         let events = throttle::run(delivery, || {
-            let plan = Plan::new(submitter.node, call.caller.member, delivery, Source::GoodsIn);
+            let plan = Plan::new(submitter.node, call.caller.member, delivery, source);
             require_ready(&plan, language)?;
             record::next_events(&LedgerIndex::new(&submitter.node.view()), &plan)
         })

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     domain::{
-        prices::costs::RECEIPT_OF_ENTRY,
+        prices::costs::{OPENING_RECEIPTS, RECEIPT_OF_ENTRY},
         stock::{
             counted::{
                 service::{self as bulk, delivery_note::NotedBatch},
@@ -36,6 +36,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::{Digest, sha256},
+    header::UnixMillis,
     identity::{MemberId, ProductCode},
     leaf::ContractId,
 };
@@ -99,6 +100,9 @@ pub(super) fn start(
     let goods = ordered_goods(&stored.receipt)?;
     if let Some(purchase) = purchase.filter(|_| !goods.is_empty()) {
         purchase.reserve(tx, &Digest(stored.id), &goods)?;
+    }
+    if source == Source::Opening {
+        OPENING_RECEIPTS.insert(tx, &(call.caller.member, Digest(stored.id)), &UnixMillis(stored.receipt.time_ms))?;
     }
     let contract_override = OverrideRequest::current().map(OverrideRequest::into_parts);
     let intent = Intent {
@@ -207,7 +211,7 @@ impl<'a> Receiving<'a> {
         let note = MovementNote::Receipt(papers, call.id.0);
         events::confirm_shipments(submitter, call, delivery, &plan, &note).await?;
         if intent.source != Source::Stock {
-            events::record_outside_goods(submitter, call, delivery, language, &note).await?;
+            events::record_outside_goods(submitter, call, (delivery, intent.source), language, &note).await?;
         }
         plan.own.dispute(submitter, call).await?;
         events::issue_to_wards(submitter, call, &plan, &note).await?;

@@ -13,8 +13,7 @@ mod advices;
 mod checks;
 mod contracts;
 mod controlled;
-pub mod correction;
-mod costs;
+pub(crate) mod costs;
 mod counted;
 mod details;
 mod events;
@@ -30,7 +29,10 @@ mod throttle;
 
 use crate::{
     domain::{
-        stock::counted::service::{self as bulk, delivery_note::NotedBatch},
+        stock::{
+            counted::service::{self as bulk, delivery_note::NotedBatch},
+            late::{LATE_REQUESTS, LateEntry},
+        },
         suspects,
         trade::service::{orders, orders::receipts::Purchase},
     },
@@ -67,13 +69,17 @@ use tokio::task::block_in_place;
 
 /// The call through which a delivery came.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
-enum Source {
+pub(crate) enum Source {
     #[default]
     GoodsIn,
     /// An imported list. It is received in parts, so it cannot ask for a second person.
     List,
     /// `POST /v1/stock/receive`, which books every call and every line by itself.
     Stock,
+    /// An imported list of opening stock. Its counted goods may have expired.
+    Opening,
+    /// A late entry. Its counted goods are on the shelf, whatever restricts them.
+    Late,
 }
 
 /// Checks a delivery, and fills in what the ledger and the catalogue know about each line.
@@ -83,7 +89,7 @@ pub fn preview(
     delivery: &NewDelivery,
     language: Language,
 ) -> Result<DeliveryPreview, Problem> {
-    let plan = previewed_plan(node, member, delivery)?;
+    let plan = previewed_plan(node, member, delivery, Source::GoodsIn)?;
     let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(&plan, line, language)).collect();
     let open_orders = open_orders(node, member, delivery, &plan)?;
     Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines, open_orders })
@@ -94,12 +100,13 @@ pub(crate) fn outcomes(
     node: &Node,
     member: MemberId,
     delivery: &NewDelivery,
+    source: Source,
 ) -> Result<Vec<Result<ReceiptAction, Problem>>, Problem> {
-    Ok(previewed_plan(node, member, delivery)?.lines.into_iter().map(|line| line.outcome).collect())
+    Ok(previewed_plan(node, member, delivery, source)?.lines.into_iter().map(|line| line.outcome).collect())
 }
 
-fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery) -> Result<Plan, Problem> {
-    let (mut plan, _) = checked_plan(node, member, delivery, Source::GoodsIn)?;
+fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery, source: Source) -> Result<Plan, Problem> {
+    let (mut plan, _) = checked_plan(node, member, delivery, source)?;
     let view = node.view();
     refuse_repeats(node, &view, member, delivery, &mut plan);
     let purchase = find_purchase(node, member, delivery)?;
@@ -129,17 +136,20 @@ pub async fn receive(
     receive_from(submitter, ensure_request_id(call)?, delivery, Source::GoodsIn, language).await
 }
 
-/// Like [`receive`], for a part of an imported list.
-pub(crate) async fn receive_listed(
+/// Like [`receive`], for goods that arrived earlier.
+pub async fn receive_late(
     submitter: Submitter<'_>,
     call: MemberRequest<'_>,
-    delivery: &NewDelivery,
+    (delivery, late): (&NewDelivery, &LateEntry),
     language: Language,
 ) -> Result<GoodsReceipt, Problem> {
-    receive_from(submitter, ensure_request_id(call)?, delivery, Source::List, language).await
+    let call = ensure_request_id(call)?;
+    submitter.node.db().append(|tx| LATE_REQUESTS.insert(tx, &(call.caller.member, call.id), late)).await?;
+    receive_from(submitter, call, delivery, Source::Late, language).await
 }
 
-async fn receive_from(
+/// Like [`receive`], for a request that has an ID.
+pub(crate) async fn receive_from(
     submitter: Submitter<'_>,
     call: MemberRequest<'_>,
     delivery: &NewDelivery,
@@ -160,7 +170,7 @@ async fn begin(
 ) -> Result<u64, Problem> {
     let member = call.caller.member;
     let (plan, papers) = throttle::run(delivery, || inspect(node, call, (delivery, source), language)).await?;
-    if source != Source::List {
+    if !matches!(source, Source::List | Source::Opening) {
         controlled::require_countersigner(node, member, &plan)?;
     }
     let content = if source == Source::Stock { call.id } else { content_hash(&papers, &plan, delivery) };
@@ -241,8 +251,10 @@ fn new_receipt(
         currency: None,
         total: None,
         corrections: Vec::new(),
+        late: LATE_REQUESTS.get(tx, &(call.caller.member, call.id))?,
         warnings: plan.lines.iter().flat_map(warnings).collect::<BTreeSet<_>>().into_iter().collect(),
     };
+    receipt.warnings.extend(receipt.late.as_ref().map(|_| Warning::LateEntry));
     costs::save(tx, (node, call), (&delivery.prices, purchase, &plan), &mut receipt)?;
     let ordered_packs = if receipt.order.is_some() { recorded_packs(&plan) } else { Vec::new() };
     Ok(StoredReceipt { id: call.id.0, request: call.id.0, receipt, ordered_packs, resumed_ms: None })

@@ -93,6 +93,7 @@ impl Plan {
             member,
             delivery,
             source,
+            is_counted: false,
             plan: Self::default(),
             given: Given::default(),
             spellings: LotSpellings::default(),
@@ -172,6 +173,8 @@ pub(super) struct Planner<'a> {
     pub(super) member: MemberId,
     pub(super) delivery: &'a NewDelivery,
     source: Source,
+    /// Whether the current line has no serial.
+    is_counted: bool,
     pub(super) plan: Plan,
     pub(super) given: Given,
     pub(super) spellings: LotSpellings,
@@ -205,10 +208,24 @@ impl Planner<'_> {
     pub(super) fn require_receivable(&mut self, product: &ProductCode, lot: &Lot) -> Result<(), Problem> {
         let batch = (product.clone(), lot.clone());
         if !self.receivable.contains(&batch) {
-            self.usability().require(product, lot, Purpose::Receive)?;
+            if let Err(problem) = self.usability().require(product, lot, Purpose::Receive) {
+                return self.tolerate(problem);
+            }
             self.receivable.insert(batch);
         }
         Ok(())
+    }
+
+    /// Fails with a batch's restriction, unless the line counts goods that are on the shelf already. They stay blocked.
+    pub(super) fn tolerate(&self, problem: Problem) -> Result<(), Problem> {
+        let is_tolerated = match problem.known() {
+            Some(Code::Rule(Rule::Expired)) => matches!(self.source, Source::Opening | Source::Late),
+            Some(Code::Rule(Rule::State(..)) | Code::NodeNoticeRecalled | Code::NodeStockSimilarLot) => {
+                self.source == Source::Late
+            }
+            _ => false,
+        };
+        if self.is_counted && is_tolerated { Ok(()) } else { Err(problem) }
     }
 
     pub(super) const fn usability(&self) -> Usability<'_> {
@@ -216,6 +233,7 @@ impl Planner<'_> {
     }
 
     fn line(&mut self, line: &DeliveryLine, parsed: Result<ParsedLine, Problem>) -> PlannedLine {
+        self.is_counted = matches!(&parsed, Ok(ParsedLine::Goods(goods)) if goods.serial.is_none());
         let mut planned = PlannedLine {
             goods: None,
             medicine: None,
@@ -287,7 +305,7 @@ impl Planner<'_> {
             });
         };
         if self.usability().has_passed(expiry) {
-            return Err(Problem::new(Rule::Expired));
+            self.tolerate(Problem::new(Rule::Expired))?;
         }
         let packs = line.quantity.map_or_else(|| u32::from(planned.loose == 0), NonZeroU32::get);
         planned.contents = vec![(goods.product.clone(), lot.clone(), packs)];

@@ -79,7 +79,7 @@ impl Planner<'_> {
         let listed = usability.in_safety_list(&item)?.into_iter().next();
         let warning = match hit.map(Restriction::of_hit).or(listed) {
             None => self.note_unidentified(&goods.product, &item)?,
-            Some(found) if found.prevents_receipt() => return Err(found.problem()),
+            Some(found) if found.prevents_receipt() => return self.tolerate(found.problem()).map(|()| None),
             Some(_) if self.delivery.confirmed || self.delivery.ask_later => Some(Warning::PossiblyRecalled),
             Some(found) => return Err(found.problem().advise("advice.receive-blocked").extra("is_confirmable", true)),
         };

@@ -14,18 +14,18 @@ use serde::{Deserialize, Serialize};
 
 /// A receipt with the IDs of the requests that worked on it.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(super) struct StoredReceipt {
+pub(crate) struct StoredReceipt {
     /// The ID of the first request. All events and bookings derive theirs from it.
-    pub(super) id: [u8; 32],
+    pub(crate) id: [u8; 32],
     /// The ID of the latest request.
     pub(super) request: [u8; 32],
-    pub(super) receipt: GoodsReceipt,
+    pub(crate) receipt: GoodsReceipt,
     /// The products and serials of the packs that are recorded for an order, until the receipt is complete.
     #[serde(default)]
     pub(super) ordered_packs: Vec<(String, String)>,
     /// The time at which the node completed the receipt by itself, until a request has been answered with it.
     #[serde(default)]
-    pub(super) resumed_ms: Option<u64>,
+    pub(crate) resumed_ms: Option<u64>,
 }
 
 /// Returns the newest receipt of a delivery with this content hash.
@@ -60,7 +60,7 @@ pub fn page(
 }
 
 /// Receipts by member and number.
-pub(super) const RECEIPTS: Table<(MemberId, u64), Json<StoredReceipt>> = Table::new("goods-receipt");
+pub(crate) const RECEIPTS: Table<(MemberId, u64), Json<StoredReceipt>> = Table::new("goods-receipt");
 /// The key of the newest receipt for each member and content hash.
 const BY_CONTENT: Table<(MemberId, Digest), (MemberId, u64)> = Table::new("goods-receipt-content");
 const MAX_PAGE: usize = 200;
@@ -102,6 +102,6 @@ fn reference(rows: &impl Readable, member: MemberId, number: u64) -> Result<Rece
     Ok(ReceiptReference { number, time_ms, supplier, delivery_note, order })
 }
 
-const BY_BATCH: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("goods-receipt-batch");
-const BY_PACK: Table<(MemberId, PackId), u64> = Table::new("goods-receipt-pack");
+pub(crate) const BY_BATCH: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("goods-receipt-batch");
+pub(crate) const BY_PACK: Table<(MemberId, PackId), u64> = Table::new("goods-receipt-pack");
 const MAX_REFERENCES: usize = 20;

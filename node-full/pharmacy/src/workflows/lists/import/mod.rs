@@ -17,6 +17,7 @@ mod receiving;
 mod register;
 mod step;
 pub mod suppliers;
+mod terms;
 mod workflow;
 
 pub(crate) use layout::column_reading;
@@ -27,7 +28,7 @@ pub use part::{ImportChunk, parts, parts_in_tree_order};
 pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
 use serde_json::{Value, json};
 pub use step::ImportStep;
-pub use workflow::{apply, prepare, prepare_as, preview};
+pub use workflow::{apply, prepare, prepare_as, prepare_stock, preview};
 
 /// Formats an error or note about one row in the caller's language.
 pub fn view(cause: &medproof_lists::ListError, language: Language) -> Value {

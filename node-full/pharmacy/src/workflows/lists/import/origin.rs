@@ -18,6 +18,8 @@ pub(crate) struct Importer {
     is_hospital: bool,
     is_manufacturer: bool,
     names: Vec<String>,
+    /// Whether the list is opening stock.
+    pub(super) is_opening: bool,
 }
 
 impl Importer {
@@ -27,6 +29,7 @@ impl Importer {
         let names = info.iter().flat_map(|info| [&info.name_zh, &info.name_en]).map(|name| fold(name));
         Ok(Self {
             chosen,
+            is_opening: false,
             is_hospital: roles.contains(&Role::Hospital),
             is_manufacturer: roles.contains(&Role::Manufacturer),
             names: names.filter(|name| !name.is_empty()).collect(),

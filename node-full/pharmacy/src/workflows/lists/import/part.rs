@@ -3,6 +3,7 @@
 use super::{
     cases::CaseEntry,
     plan::{OutcomeCounts, RowOutcome},
+    terms::PriceEntry,
 };
 use medproof_core::{
     coverage::gs1_lot,
@@ -17,7 +18,7 @@ use medproof_lists::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// The products, lots and packs sent in one request. A lot refers to its product by index, and a pack to its lot.
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
@@ -42,6 +43,12 @@ struct ProductEntry {
     product: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     info: Option<ProductInfoEntry>,
+    /// Its codes in the hospital's own system.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    own_codes: BTreeSet<String>,
+    /// Its selling prices.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    prices: Vec<PriceEntry>,
     /// Whether an earlier part also contains this product.
     #[serde(skip)]
     is_again: bool,
@@ -78,6 +85,9 @@ struct LotEntry {
     /// The same stock by unit and location, if the list names any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     stock: Vec<StockEntry>,
+    /// Its costs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    costs: Vec<PriceEntry>,
     /// Whether an earlier part also contains this lot.
     #[serde(skip)]
     is_again: bool,
@@ -207,7 +217,8 @@ impl ImportChunkBuilder<'_> {
         let is_again = !self.seen.insert((true, list_index));
         let quantity = self.list.quantities.get(&list_index).copied();
         let stock = self.stock.remove(&list_index).unwrap_or_default();
-        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, quantity, stock, is_again });
+        let costs = PriceEntry::all(self.list.terms.costs.get(&list_index));
+        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, quantity, stock, costs, is_again });
         self.part_indexes.insert((true, list_index), self.part.lots.len() - 1);
         Some(self.part.lots.len() - 1)
     }
@@ -222,7 +233,16 @@ impl ImportChunkBuilder<'_> {
         let listed = self.list.products.get(list_index)?;
         let info = listed.info.as_ref().map(ProductInfoEntry::of);
         let is_again = !self.seen.insert((false, list_index));
-        self.part.products.push(ProductEntry { row: listed.row, product: product_text(&listed.code), info, is_again });
+        let own_codes = self.list.terms.own_codes.get(&list_index).cloned().unwrap_or_default();
+        let prices = PriceEntry::all(self.list.terms.prices.get(&list_index));
+        self.part.products.push(ProductEntry {
+            row: listed.row,
+            product: product_text(&listed.code),
+            info,
+            own_codes,
+            prices,
+            is_again,
+        });
         self.part_indexes.insert((false, list_index), self.part.products.len() - 1);
         Some(self.part.products.len() - 1)
     }
@@ -256,11 +276,14 @@ impl ImportChunk {
     /// Converts the part back into a list.
     pub fn into_list(self) -> Result<ParsedList> {
         let mut list = ParsedList::default();
-        for ProductEntry { row, product, info, .. } in self.products {
+        for ProductEntry { row, product, info, own_codes, prices, .. } in self.products {
+            list.terms.own_codes.extend((!own_codes.is_empty()).then_some((list.products.len(), own_codes)));
+            list.terms.prices.extend(PriceEntry::listed(list.products.len(), prices));
             let code = medproof_lists::product_code(&product).map_err(|serial_error| serial_error.in_row(row))?;
             list.products.push(ListedProduct { row, code, info: info.map(ProductInfoEntry::into_info) });
         }
-        for LotEntry { row, product, lot, expiry, quantity, mut stock, .. } in self.lots {
+        for LotEntry { row, product, lot, expiry, quantity, mut stock, costs, .. } in self.lots {
+            list.terms.costs.extend(PriceEntry::listed(list.lots.len(), costs));
             let serial_error =
                 |code, found: &str| ListError::new(code).with("column", "lot").with("found", found).in_row(row);
             let expiry = expiry

@@ -1,6 +1,6 @@
 //! Works out the changes that importing a list would make.
 
-use super::{differences, origin::Importer, receiving::PlannedQuantity};
+use super::{differences, origin::Importer, receiving::PlannedQuantity, terms::PlannedTerms};
 use crate::domain::medicines::service::{own, units_of_product, units_per_pack};
 pub use crate::workflows::lists::types::import::{OutcomeCounts, RowOutcome};
 use medproof_basics::{error::Result, text::unsafe_in_product};
@@ -44,6 +44,8 @@ pub struct ImportPlan {
     /// The refusals of goods-in, with their rows.
     pub(super) problems: Vec<(u32, Problem)>,
     pub(super) cases: Vec<RowOutcome>,
+    pub(super) terms: PlannedTerms,
+    pub(super) is_opening: bool,
 }
 
 /// The preview of one row.
@@ -99,6 +101,8 @@ impl ImportPlan {
             is_origin_assumed: false,
             problems: Vec::new(),
             cases: Vec::new(),
+            terms: PlannedTerms::default(),
+            is_opening: importer.is_opening,
         };
         let mut errors = Vec::new();
         for product in &plan.list.products {
@@ -110,25 +114,7 @@ impl ImportPlan {
             plan.codes.push(code);
             plan.products.push(outcome_or_record_error(found, product.row, &mut errors));
         }
-        for (position, lot) in plan.list.lots.iter().enumerate() {
-            // An issuer's own number goes into barcodes.
-            let unfit = plan.list.printed_lots.get(&position).filter(|_| !plan.is_outside(lot.product));
-            let found = match (plan.products.get(lot.product), plan.codes.get(lot.product)) {
-                _ if unfit.is_some() => Err(ListError::new(ListCode::Lot)
-                    .with("column", "lot")
-                    .with("found", unfit.map_or("", String::as_str))),
-                (Some(RowOutcome::Refused), _) | (None, _) | (_, None) => Ok(RowOutcome::Refused),
-                (Some(product), Some(code)) => match context.date_to_correct(lot, code)? {
-                    Some((previous, note)) => {
-                        plan.corrected.insert((code.clone(), lot.lot.clone()), previous);
-                        plan.list.notes.push(note);
-                        Ok(RowOutcome::New)
-                    }
-                    None => context.lot(lot, code, *product, plan.is_outside(lot.product))?,
-                },
-            };
-            plan.lots.push(outcome_or_record_error(found, lot.row, &mut errors));
-        }
+        plan.plan_lots(context, &mut errors)?;
         plan.plan_packs(context, &mut errors)?;
         plan.list.refused_rows += errors.len();
         let room = MAX_ERRORS.saturating_sub(plan.list.faults.len());
@@ -154,6 +140,35 @@ impl ImportPlan {
         if self.is_origin_assumed && count > 0 {
             self.list.notes.push(ListError::new(ListCode::NoteOwnGoods).with("count", count));
         }
+    }
+
+    fn plan_lots(&mut self, context: ImportContext<'_>, errors: &mut Vec<ListError>) -> Result {
+        let counted: HashSet<_> = self.list.stock.iter().map(|listed| listed.lot).collect();
+        for (position, lot) in self.list.lots.iter().enumerate() {
+            let is_tolerated = self.is_opening && self.is_outside(lot.product) && counted.contains(&position);
+            let expired = lot.expiry.filter(|day| is_tolerated && *day < context.today);
+            let note = |day| ListError::new(ListCode::NoteExpired).with("found", written_day(day)).in_row(lot.row);
+            self.list.notes.extend(expired.map(|day| note(day).with("lot", lot.lot.as_str())));
+            let context = ImportContext { today: expired.unwrap_or(context.today), ..context };
+            // An issuer's own number goes into barcodes.
+            let unfit = self.list.printed_lots.get(&position).filter(|_| !self.is_outside(lot.product));
+            let found = match (self.products.get(lot.product), self.codes.get(lot.product)) {
+                _ if unfit.is_some() => Err(ListError::new(ListCode::Lot)
+                    .with("column", "lot")
+                    .with("found", unfit.map_or("", String::as_str))),
+                (Some(RowOutcome::Refused), _) | (None, _) | (_, None) => Ok(RowOutcome::Refused),
+                (Some(product), Some(code)) => match context.date_to_correct(lot, code)? {
+                    Some((previous, note)) => {
+                        self.corrected.insert((code.clone(), lot.lot.clone()), previous);
+                        self.list.notes.push(note);
+                        Ok(RowOutcome::New)
+                    }
+                    None => context.lot(lot, code, *product, self.is_outside(lot.product))?,
+                },
+            };
+            self.lots.push(outcome_or_record_error(found, lot.row, errors));
+        }
+        Ok(())
     }
 
     fn plan_packs(&mut self, context: ImportContext<'_>, errors: &mut Vec<ListError>) -> Result {

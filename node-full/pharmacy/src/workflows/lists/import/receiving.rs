@@ -15,6 +15,7 @@ use crate::{
                 self as bulk,
                 batch::{Amount, Batch, signed},
                 delivery_note::IMPORT_NOTE,
+                restatement::RESTATEMENTS,
                 totals,
             },
             types::EntryKind,
@@ -22,7 +23,7 @@ use crate::{
     },
     workflows::{
         goods_in::{
-            service as goods_in,
+            service::{self as goods_in, Source},
             types::{DeliveryLine, MedicineDetails, NewDelivery, ReceiptAction},
         },
         lists::types::import::{ListedStock, ListedStockRow},
@@ -34,7 +35,7 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_lists::{Code as ListCode, ListError, ListedQuantity};
 use medproof_platform::{
     api::{invalid, problem::Problem},
-    submit::{Submitter, call::MemberRequest},
+    submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
 };
 use medproof_rules::Rule;
 use std::{collections::BTreeMap, num::NonZeroU32};
@@ -64,7 +65,7 @@ impl ImportPlan {
     pub(super) fn plan_receiving(&mut self, node: &Node, member: MemberId) -> Result<(), Problem> {
         self.plan_quantities(node, member)?;
         for entries in self.deliveries() {
-            let outcomes = goods_in::outcomes(node, member, &self.delivery(&entries))?;
+            let outcomes = goods_in::outcomes(node, member, &self.delivery(&entries), self.source())?;
             for (entry, outcome) in entries.into_iter().zip(outcomes) {
                 let Err(problem) = outcome else { continue };
                 // The import puts the member's own batch on the ledger before it is received.
@@ -96,6 +97,8 @@ impl ImportPlan {
                 quantity: planned.packs(),
                 units: planned.contents.quantity(planned.units()),
                 location: planned.location.clone(),
+                cost: self.terms.costs.get(&planned.lot).map(|cost| cost.price.clone()),
+                price: self.terms.prices.get(&lot.product).map(|price| price.price.clone()),
             })
         };
         ListedStock {
@@ -110,6 +113,9 @@ impl ImportPlan {
             outside_products: self.new_products(true),
             own_products: self.new_products(false),
             is_origin_assumed: self.is_origin_assumed,
+            is_opening: self.is_opening,
+            prices: self.terms.prices.len(),
+            own_codes: self.terms.codes.len(),
         }
     }
 
@@ -124,8 +130,9 @@ impl ImportPlan {
     ) -> Result<[u64; 2], Problem> {
         let mut counts = [0; 2];
         for (number, entries) in self.deliveries().into_iter().enumerate() {
-            let outcomes =
-                block_in_place(|| goods_in::outcomes(submitter.node, call.caller.member, &self.delivery(&entries)))?;
+            let outcomes = block_in_place(|| {
+                goods_in::outcomes(submitter.node, call.caller.member, &self.delivery(&entries), self.source())
+            })?;
             let mut ready = Vec::new();
             for (entry, outcome) in entries.into_iter().zip(outcomes) {
                 match outcome {
@@ -135,8 +142,9 @@ impl ImportPlan {
                 }
             }
             let Some(first) = ready.first() else { continue };
-            let step = call.step(format!("delivery {number}").as_bytes());
-            match goods_in::receive_listed(submitter, step, &self.delivery(&ready), language).await {
+            let step = ensure_request_id(call.step(format!("delivery {number}").as_bytes()))?;
+            block_in_place(|| self.save_costs(submitter.node, &step))?;
+            match goods_in::receive_from(submitter, step, &self.delivery(&ready), self.source(), language).await {
                 Err(problem) if problem.is_server_error() => return Err(problem),
                 Err(problem) => refused.push((self.row(*first), problem)),
                 Ok(_) => ready.iter().for_each(|entry| match entry {
@@ -146,6 +154,10 @@ impl ImportPlan {
             }
         }
         Ok(counts)
+    }
+
+    const fn source(&self) -> Source {
+        if self.is_opening { Source::Opening } else { Source::List }
     }
 
     /// Sums the quantities by batch and location, and compares them with earlier receipts.
@@ -330,13 +342,14 @@ impl PlannedQuantity {
 }
 
 /// Reads a quantity in the unit that its row names. `counts_packs` is true if the list's own words say packs.
-fn amount(listed: &ListedQuantity, contents: PackContents, counts_packs: bool) -> Result<Amount, Problem> {
+pub(super) fn amount(listed: &ListedQuantity, contents: PackContents, counts_packs: bool) -> Result<Amount, Problem> {
     let Some(text) = listed.unit.as_deref() else { return Ok(Amount::packs(listed.quantity)) };
     let unit = BaseUnit::from_word(&text.to_lowercase());
     let word = |unit: BaseUnit| unit.name(1, Language::Chinese);
     let is_container = |unit| matches!(unit, BaseUnit::Bottle | BaseUnit::Vial | BaseUnit::Bag | BaseUnit::Sachet);
     match unit {
         Some(BaseUnit::Pack) => Ok(Amount::packs(listed.quantity)),
+        _ if text == contents.pack_word() && text != word(contents.unit) => Ok(Amount::packs(listed.quantity)),
         _ if contents.per_pack.is_none() && !counts_packs => Err(Problem::new(Code::RequestPackSizeNeeded)),
         Some(unit) if contents.size() > 1 && (word(unit) == word(contents.unit) || unit == BaseUnit::Unit) => {
             Ok(Amount { packs: 0, loose: listed.quantity })
@@ -375,12 +388,13 @@ fn earlier_receipt(
             && entry.details.supplier.is_none()
             && entry.details.serial.is_none()
             && entry.details.delivery_note.as_deref().is_none_or(|note| note == IMPORT_NOTE);
-        let units = entry.units.map_or(entry.change * signed(planned.contents.size()), |units| units.change);
+        let units = entry.units_at(planned.contents.size());
         if is_import {
             *imported.entry(entry.site).or_default() += units;
         }
         was_listed |= entry.site == site && is_import && units == wanted && !entry.corrects_receipt();
-        has_other_entries |= entry.site == site && !is_import;
+        has_other_entries |=
+            entry.site == site && (!is_import || RESTATEMENTS.contains(index.view(), &(member, entry.number))?);
     }
     let here = imported.get(&site).copied().unwrap_or(0);
     // The same list may be read with and without its column of locations.

@@ -4,7 +4,7 @@ use super::{
     ImportPlan, OutcomeCounts, RowPreview,
     origin::Importer,
     register::{self, register},
-    view,
+    terms, view,
 };
 use crate::workflows::lists::types::import::{
     GoodsOrigin, ListImportResult, ListPreview, ListRow, ListedStock, RegisteredCounts, RowOutcomes, WithStock,
@@ -30,7 +30,19 @@ pub fn prepare_as(
     list: ParsedList,
     origin: Option<GoodsOrigin>,
 ) -> Result<ImportPlan, Problem> {
-    let importer = Importer::new(node, member, origin)?;
+    prepare_stock(node, member, list, (origin, None))
+}
+
+/// Like [`prepare_as`], with the answer to whether it is opening stock. By default, a list with quantities is.
+pub fn prepare_stock(
+    node: &Node,
+    member: MemberId,
+    mut list: ParsedList,
+    (origin, is_opening): (Option<GoodsOrigin>, Option<bool>),
+) -> Result<ImportPlan, Problem> {
+    let mut importer = Importer::new(node, member, origin)?;
+    importer.is_opening = is_opening.unwrap_or(!list.stock.is_empty());
+    terms::identify(node, member, &mut list)?;
     let mut plan = ImportPlan::of_importer(
         &LedgerIndex::new(&node.view()),
         (member, &importer),
@@ -38,6 +50,7 @@ pub fn prepare_as(
         list,
     )?;
     plan.plan_receiving(node, member)?;
+    plan.plan_terms(node, member)?;
     plan.plan_cases(&LedgerIndex::new(&node.view()))?;
     Ok(plan)
 }
@@ -80,6 +93,7 @@ pub async fn apply(
     }
     let mut result = register(submitter, call, plan).await?;
     let [recorded, packs_received] = plan.receive(submitter, call, language, &mut result.refused).await?;
+    tokio::task::block_in_place(|| plan.save_terms(submitter.node, call.caller, &mut result.refused))?;
     let cases = OutcomeCounts { new: plan.pack_cases(submitter, call, &mut result).await?, ..plan.case_counts() };
     let register::ImportResult { counts: [products, lots, packs], height, refused } = result;
     let packs = packs + usize::try_from(recorded).unwrap_or(0);

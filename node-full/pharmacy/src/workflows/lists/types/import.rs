@@ -143,6 +143,15 @@ pub struct ListedStock {
     /// True if the node had to guess whose goods the new medicines are. Ask the user, and pass `goods`.
     #[serde(default)]
     pub is_origin_assumed: bool,
+    /// Whether the goods count as opening stock, or else as purchases.
+    #[serde(default)]
+    pub is_opening: bool,
+    /// The number of new selling prices.
+    #[serde(default)]
+    pub prices: usize,
+    /// The number of the hospital's own codes that are mapped for prescriptions.
+    #[serde(default)]
+    pub own_codes: usize,
 }
 
 /// The total quantity of one lot in a list.
@@ -165,6 +174,12 @@ pub struct ListedStockRow {
     /// The location that the list names.
     #[serde(default)]
     pub location: Option<String>,
+    /// The cost of one pack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cost: Option<String>,
+    /// The new selling price of one pack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price: Option<String>,
 }
 
 /// The number of items that an import registered.

@@ -80,6 +80,9 @@ fn of_dose(node: &Node, finder: &MedicineFinder<'_>, given: &GivenBatch) -> Resu
     if !dose.has_known_code && !warns(&worst) {
         worst.is_possibly_recalled = may_be_recalled(node, finder, &dose)?;
     }
+    for other in given.alternatives() {
+        worst.is_possibly_recalled |= !warns(&worst) && warns(&of_dose(node, finder, &other)?);
+    }
     Ok(HospitalFinding { names, ..worst })
 }
 

@@ -248,6 +248,12 @@ impl RecipientSearch<'_> {
             for selection in positions.iter().filter_map(|at| self.selections.get(*at)) {
                 if selection.passes(dose.pack.as_ref(), &given.time)? {
                     found.extend(selection.include_dose(self.finder, &dose)?.map(|inclusion| (selection, inclusion)));
+                    for other in given.alternatives() {
+                        let possible = selection.include_dose(self.finder, &Dose::read(index, *member, &other)?)?;
+                        found.extend(
+                            possible.map(|it| (selection, Inclusion { doubt: Some(Doubt::CorrectedBatch), ..it })),
+                        );
+                    }
                 }
             }
             let Some((selection, inclusion)) = found.into_iter().min_by_key(|(_, it)| it.doubt.is_some()) else {

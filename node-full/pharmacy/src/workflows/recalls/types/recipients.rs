@@ -98,6 +98,8 @@ pub enum Doubt {
     Expiry,
     /// The serial is not known.
     NoSerial,
+    /// A batch number was corrected, and the patient may have got this one.
+    CorrectedBatch,
 }
 
 /// A call to a patient.

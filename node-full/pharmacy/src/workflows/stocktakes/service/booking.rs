@@ -171,17 +171,33 @@ impl BookingRun<'_> {
         self.save_outcomes(finished, &[])
     }
 
-    /// Takes the lacking units out of opened packs. The stock card shows that as an adjustment.
+    /// Books the differences in opened packs. The stock card shows them as adjustments.
     async fn correct_contents(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
         for line in lines {
             let call = MemberRequest { caller: &self.caller, role: None, id: self.request(&line.0.to_be_bytes()) };
-            let result = match self.take_lacking(call, &line.1.difference).await {
+            let difference = &line.1.difference;
+            let result = if difference.found > difference.booked {
+                block_in_place(|| self.add_surplus(call.id, difference))
+            } else {
+                self.take_lacking(call, difference).await
+            };
+            let result = match result {
                 Err(problem) if problem.is_server_error() => return Err(problem),
                 result => result.map(|()| Outcome::Adjusted),
             };
             self.save_outcomes(vec![(line, result)], &[])?;
         }
         Ok(())
+    }
+
+    fn add_surplus(&self, request: Digest, difference: &Difference) -> Result<(), Problem> {
+        let node = self.submitter.node;
+        let site = SiteId(self.record.stocktake.ward.unwrap_or(node.config().member.site));
+        let booking = Booking { member: self.id.member, staff: &self.caller.subject, request };
+        let entries = bulk::service::writer::commit(node, booking, bulk::types::EntryKind::Adjustment, |journal| {
+            journal.add_surplus(&pack_of(difference)?, site, difference.found - difference.booked, self.document())
+        });
+        entries.map(drop)
     }
 
     async fn take_lacking(&self, call: MemberRequest<'_>, difference: &Difference) -> Result<(), Problem> {

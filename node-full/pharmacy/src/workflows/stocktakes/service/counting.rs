@@ -80,8 +80,9 @@ pub fn add(
             let key = (id, pack.clone());
             let earlier = SCANS.get(tx, &key)?;
             new += u64::from(earlier.is_none());
+            let counted = earlier.as_ref().map_or(Ok(None), |it| super::differences::contents(&book, id, pack, it))?;
             // A pack can be moved only with its case, so remember the case even if the pack is scanned again by itself.
-            let contents = contents.get(pack).copied().or_else(|| earlier.as_ref()?.contents);
+            let contents = contents.get(pack).copied().or(counted);
             let sscc = sscc.map(|sscc| sscc.digits()).or_else(|| earlier?.sscc);
             SCANS.insert(tx, &key, &Scan { position: book.position(), sscc, contents })?;
             if let Some(mark) = holds::missing_mark(&book, id.member, pack)? {
@@ -204,6 +205,7 @@ fn count_batches(
                 Count {
                     booked: stock.units,
                     journal_position,
+                    time_ms: node.clock().now().0,
                     found: Some(found),
                     is_in_units: true,
                     ..Count::default()

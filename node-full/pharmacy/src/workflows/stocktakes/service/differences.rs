@@ -13,7 +13,8 @@ use crate::{
             counted::{
                 service::{
                     batch::signed,
-                    corrections::{Correction, Unexplained, note_count},
+                    corrections::{Correction, Moment, Unexplained, note_count},
+                    restatement::RESTATEMENTS,
                 },
                 types::EntryKind,
             },
@@ -26,6 +27,7 @@ use crate::{
                 },
                 types::stock::OpenedPack,
             },
+            late::LATE_MOVEMENTS,
         },
     },
     workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
@@ -44,6 +46,7 @@ use medproof_platform::{
     api::{names, names::product_text, page::Page, problem::Problem},
     submit::Submitter,
 };
+use medproof_rules::body::number;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns a stocktake with one page of its differences.
@@ -92,12 +95,34 @@ fn uncounted_opened(
         let is_here = book.pack(&pack)?.is_some_and(|booked| booked.location == Location::of(record.stocktake.ward));
         if is_here
             && record.stocktake.covers(&pack.product)
-            && SCANS.get(book.rows(), &(id, pack))?.is_none_or(|scan| scan.contents.is_none())
+            && SCANS
+                .get(book.rows(), &(id, pack.clone()))?
+                .map_or(Ok(None), |it| contents(book, id, &pack, &it))?
+                .is_none()
         {
             uncounted.push(listed);
         }
     }
     Ok(uncounted)
+}
+
+/// Returns the count of a pack's contents, unless an undo or a late entry may have booked its difference since.
+pub(super) fn contents(
+    book: &StockBook,
+    id: StocktakeId,
+    pack: &PackId,
+    scan: &Scan,
+) -> Result<Option<(u16, u16)>, Problem> {
+    let Some(count) = scan.contents else { return Ok(None) };
+    let index = book.index();
+    for (at, step) in index.custody(&index.paths().pack(pack))?.iter().filter(|(at, _)| at.0 >= scan.position) {
+        if matches!(step.entry().kind, number::UNDO | number::DISPENSE_RETURN)
+            || LATE_MOVEMENTS.contains(book.rows(), &(id.member, true, at.0))?
+        {
+            return Ok(None);
+        }
+    }
+    Ok(Some(count))
 }
 
 /// Returns the present differences of an open stocktake, sorted by kind.
@@ -125,19 +150,19 @@ pub(super) fn find(
             differences.push(Difference { booked: 1, found: 0, ..missing });
         }
     }
-    for (pack, Scan { position, sscc, contents }) in scans {
-        if let Some((booked, found)) = contents.filter(|(booked, found)| booked != found) {
+    for (pack, scan) in scans {
+        if let Some((booked, found)) = contents(book, id, &pack, &scan)?.filter(|(booked, found)| booked != found) {
             differences.push(of_contents(&book.index(), id.member, &pack, (booked, found))?);
         }
         let difference = match book.pack(&pack)? {
-            Some(booked) if booked.changed >= position => continue,
+            Some(booked) if booked.changed >= scan.position => continue,
             Some(booked) if booked.is_on_hand() && booked.location == location => continue,
             Some(BookedPack { lot, location, left_by: None, .. }) => {
                 Difference { booked_ward: location.ward(), ..of_pack(DifferenceKind::Misplaced, &pack, Some(&lot)) }
             }
             _ => not_in_stock(&book.index(), id.member, &pack)?,
         };
-        differences.push(Difference { sscc, ..difference });
+        differences.push(Difference { sscc: scan.sscc, ..difference });
     }
     differences.sort_by_key(|difference| difference.kind);
     Ok(differences)
@@ -150,16 +175,21 @@ pub(super) fn note_counts(
     (index, id): (&LedgerIndex<'_>, StocktakeId),
     ward: Option<u64>,
 ) -> Result<(), Problem> {
-    for ((product, lot), (count, contents, cancelled)) in counts(node, tx, (index, id), ward)? {
+    for ((product, lot), (count, contents, open)) in counts(node, tx, (index, id), ward)? {
         let Some((found, site)) = count.found.zip(journal_site(node, ward)) else { continue };
-        let open = Unexplained { difference: signed(found) - signed(count.booked), cancelled };
-        note_count(tx, ((id.member, product, lot), site), count.journal_position, (open, contents.size()))?;
+        let open = Unexplained { difference: signed(found) - signed(count.booked), ..open };
+        note_count(
+            tx,
+            ((id.member, product, lot), site),
+            (count.journal_position, count.time_ms),
+            (open, contents.size()),
+        )?;
     }
     Ok(())
 }
 
-/// The counts, each with its [`Unexplained::cancelled`].
-type Counts = BTreeMap<(ProductCode, Lot), (Count, PackContents, i64)>;
+/// The counts, each with the cancellations that it does not explain.
+type Counts = BTreeMap<(ProductCode, Lot), (Count, PackContents, Unexplained)>;
 
 /// Reads the counts in base units. The booked quantity includes what has corrected the books since: the correction of
 /// an earlier entry, or an adjustment such as one for dispensing more than they had.
@@ -173,24 +203,30 @@ fn counts(
     for row in BATCHES.under(rows, &id) {
         let ((_, product, lot), count) = row?;
         let contents = own::batch_contents(rows, index, &(id.member, product.clone(), lot.clone()))?;
-        counts.insert((product, lot), (count.in_units(contents), contents, 0));
+        counts.insert((product, lot), (count.in_units(contents), contents, Unexplained::default()));
     }
     let first = counts.values().filter_map(|(count, ..)| count.found.map(|_| count.journal_position)).min();
     let site = journal_site(node, ward).map(|site| site.0);
     for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
         let entry = entry?;
         if Some(entry.site) == site
-            && let Some((count, contents, cancelled)) =
+            && let Some((count, contents, open)) =
                 counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
             && entry.number > count.journal_position
         {
-            let change = match (Correction::of_entry(&node.view(), id.member, entry.number)?, count.found) {
-                (Some(correction), Some(found)) if correction.original <= count.journal_position => {
-                    let mut open =
-                        Unexplained { difference: signed(found) - signed(count.booked), cancelled: *cancelled };
-                    let explained = open.explain(correction);
-                    *cancelled = open.cancelled;
-                    explained
+            let view = node.view();
+            // Nobody knows whether the count used the wrong number or size too.
+            if RESTATEMENTS.contains(&view, &(id.member, entry.number))? {
+                count.found = None;
+            }
+            let is_seen = |original| {
+                Moment::of_entry(&view, id.member, original)
+                    .map(|it| it.precedes(count.journal_position, count.time_ms))
+            };
+            let change = match (Correction::of_entry(&view, id.member, entry.number)?, count.found) {
+                (Some(correction), Some(found)) if is_seen(correction.original)? => {
+                    open.difference = signed(found) - signed(count.booked);
+                    open.explain(correction)
                 }
                 _ if entry.kind != EntryKind::Adjustment => continue,
                 _ => entry.units.map_or(entry.change * signed(contents.size()), |units| units.change),

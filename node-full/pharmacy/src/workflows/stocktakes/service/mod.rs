@@ -117,6 +117,15 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<StocktakeList, 
     Ok(StocktakeList { total, stocktakes: page.of((1..=total).rev()).map(load).collect::<Result<_, _>>()? })
 }
 
+/// Returns true while a location is being counted.
+pub(crate) fn is_running(
+    rows: &impl medproof_basics::db::Readable,
+    member: MemberId,
+    location: Location,
+) -> Result<bool, Problem> {
+    Ok(storage::unfinished(rows, member, location)?.is_some())
+}
+
 /// Cancels an open stocktake.
 pub fn cancel(node: &Node, id: StocktakeId, caller: &Caller, reason: &str) -> Result<Stocktake, Problem> {
     let cancelled = sign_off(node, caller, Some(reason))?;
@@ -162,9 +171,11 @@ pub fn approve(
         for (number, mut difference) in (0_u64..).zip(found) {
             let is_bookable = matches!(
                 difference.kind,
-                DifferenceKind::Quantity | DifferenceKind::Misplaced | DifferenceKind::Missing
-            ) || (difference.kind == DifferenceKind::Contents
-                && difference.found < difference.booked);
+                DifferenceKind::Quantity
+                    | DifferenceKind::Misplaced
+                    | DifferenceKind::Missing
+                    | DifferenceKind::Contents
+            );
             difference.outcome = Some(if is_bookable { Outcome::Pending } else { Outcome::FollowUp });
             LINES.insert(tx, &(id, number), &Line { difference, problem: None })?;
         }

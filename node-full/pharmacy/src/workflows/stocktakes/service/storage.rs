@@ -54,6 +54,8 @@ pub(super) struct Count {
     pub(super) booked: u64,
     /// The number of the journal's last entry at that time.
     pub(super) journal_position: u64,
+    #[serde(default)]
+    pub(super) time_ms: u64,
     /// The counted quantity. `None` for a batch that was in the books at the start and has yet to be counted.
     pub(super) found: Option<u64>,
     /// False if the quantities count packs, as in earlier releases.

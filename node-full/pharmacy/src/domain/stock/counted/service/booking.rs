@@ -13,13 +13,16 @@ use crate::domain::{
         boxes,
         usability::{Purpose, Usability},
     },
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::{
+        counted::types::{EntryDetails, EntryKind, JournalEntry},
+        late::LateEntry,
+    },
 };
 use medproof_basics::{code::Code, text::check_name};
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
-use medproof_rules::body::SiteId;
+use medproof_rules::{Rule, body::SiteId};
 
 /// A number of whole packs of one batch at one location.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,18 +84,29 @@ pub struct Delivery {
     pub order: Option<String>,
 }
 
+/// The time at which received goods came.
+#[derive(Clone, Copy)]
+pub(crate) enum Arrival<'a> {
+    Now,
+    /// They were on the shelf before the books began, and may have expired.
+    Opening,
+    Late(&'a LateEntry),
+}
+
 /// Books a receipt for each line. Refuses a batch that is not on the ledger, must not be used, or has already been
 /// received under the delivery note.
 pub fn receive(node: &Node, booking: Booking<'_>, delivery: &Delivery, lines: &[StockLine]) -> Booked {
     delivery.checked()?;
-    writer::commit(node, booking, EntryKind::Receipt, |journal| append_receipt(node, journal, delivery, lines))
+    writer::commit(node, booking, EntryKind::Receipt, |journal| {
+        append_receipt(node, journal, (delivery, Arrival::Now), lines)
+    })
 }
 
 /// Like [`receive`], as a part of a larger transaction.
 pub(crate) fn append_receipt(
     node: &Node,
     journal: &mut JournalWriter<'_>,
-    delivery: &Delivery,
+    (delivery, arrival): (&Delivery, Arrival<'_>),
     lines: &[impl Line],
 ) -> Result<(), Problem> {
     let details = delivery.details()?;
@@ -100,10 +114,23 @@ pub(crate) fn append_receipt(
     let note = details.delivery_note.as_deref();
     let mut batches = Vec::new();
     append_lines(journal, lines, |journal, batch, line| {
-        let units = receivable(node, journal.stock(batch, line.site)?, member, batch, line)?;
+        let units = receivable(node, journal.stock(batch, line.site)?, member, line)?;
+        match (batch.require_usable(node, member, Purpose::Receive, line.expiry), arrival) {
+            (Err(problem), Arrival::Late(late)) if !problem.is_server_error() => {
+                let staff = (member, journal.booking.staff, journal.now);
+                late.alert(journal.tx, staff, (&batch.product, Some(&batch.lot)), problem.code())?;
+            }
+            (Err(problem), Arrival::Opening) if problem.known() == Some(Rule::Expired.into()) => {}
+            (usable, _) => usable?,
+        }
         note.map(|note| noted(member, note, batch, line.site).require_new(journal.tx, &journal.index)).transpose()?;
         batches.push((batch.clone(), line.site));
-        journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()).map(drop)
+        let Arrival::Late(late) = arrival else {
+            return journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()).map(drop);
+        };
+        journal.book_late(late, |journal, first| {
+            journal.correct_receipt((batch, line.site), (first, late.time_ms), (units, true), details.clone()).map(drop)
+        })
     })?;
     // Mark them last: one delivery may have a batch in several lines.
     Ok(batches
@@ -121,7 +148,8 @@ pub fn check_receipt(node: &Node, member: MemberId, line: &StockLine) -> Result<
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let batch = Batch::find(&index, &line.product, &line.lot)?;
-    receivable(node, batch.stock(&view, &index, member, line.site)?, member, &batch, &line.clone().into()).map(drop)
+    receivable(node, batch.stock(&view, &index, member, line.site)?, member, &line.clone().into())?;
+    batch.require_usable(node, member, Purpose::Receive, line.expiry)
 }
 
 /// Moves each line from its location to `to`. Stock that must not be used can move only to the store, and its holds
@@ -241,15 +269,8 @@ impl Delivery {
 }
 
 /// Checks a line of a receipt, and returns its base units.
-fn receivable(
-    node: &Node,
-    stock: LineStock,
-    member: MemberId,
-    batch: &Batch,
-    line: &BookedLine,
-) -> Result<i64, Problem> {
+fn receivable(node: &Node, stock: LineStock, member: MemberId, line: &BookedLine) -> Result<i64, Problem> {
     let units = line.amount.units(stock.contents)?;
-    batch.require_usable(node, member, Purpose::Receive, line.expiry)?;
     location::require_known(node, &node.view(), member, line.site)?;
     Ok(units)
 }

@@ -9,7 +9,10 @@ use super::{
 };
 use crate::domain::{
     medicines::service::own::BatchKey,
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::{
+        counted::types::{EntryDetails, EntryKind},
+        late::{LATE_MOVEMENTS, LateEntry},
+    },
 };
 use medproof_basics::{
     db::{Readable, Table, Transaction},
@@ -36,6 +39,45 @@ impl Correction {
     pub(crate) fn of_entry(rows: &impl Readable, member: MemberId, number: u64) -> NodeResult<Option<Self>> {
         CORRECTIONS.get(rows, &(member, number))
     }
+
+    /// Returns the number of the entry that `number` corrects or repeats, or else `number`.
+    pub(crate) fn root(rows: &impl Readable, member: MemberId, number: u64) -> NodeResult<u64> {
+        Ok(Self::of_entry(rows, member, number)?.map_or(number, |it| it.original))
+    }
+}
+
+/// The place of an entry in time. A late entry has happened before its number says.
+#[derive(Clone, Copy)]
+pub(crate) struct Moment {
+    number: u64,
+    late_ms: Option<u64>,
+}
+
+impl Moment {
+    pub(crate) fn of_entry(rows: &impl Readable, member: MemberId, number: u64) -> NodeResult<Self> {
+        Ok(Self { number, late_ms: LATE_MOVEMENTS.get(rows, &(member, false, number))?.map(|late| late.time_ms) })
+    }
+
+    /// Returns the moment of a late entry that is not booked yet.
+    pub(crate) const fn late(late: &LateEntry) -> Self {
+        Self { number: u64::MAX, late_ms: Some(late.time_ms) }
+    }
+
+    /// Returns true if it had happened at `time_ms`, when the journal had `position` entries.
+    pub(crate) fn precedes(self, position: u64, time_ms: u64) -> bool {
+        self.number <= position || self.late_ms.is_some_and(|late_ms| late_ms <= time_ms)
+    }
+
+    /// Finds the first approved count of a line that came after it.
+    pub(crate) fn next_count(self, rows: &impl Readable, line: &(BatchKey, SiteId)) -> NodeResult<Option<CountKey>> {
+        for row in COUNTS.under(rows, line) {
+            let (key, (.., time_ms)) = row?;
+            if self.precedes(key.2, time_ms) {
+                return Ok(Some(key));
+            }
+        }
+        Ok(None)
+    }
 }
 
 /// The part of a count's result that no correction has explained, in base units.
@@ -45,6 +87,8 @@ pub(crate) struct Unexplained {
     pub(crate) difference: i64,
     /// The cancelled entries that exceeded the difference and so changed the stock. Another mistake may have hidden them.
     pub(crate) cancelled: i64,
+    /// Whether a cancellation did not fit the difference. The stock then depends on how staff enter it again.
+    pub(crate) needs_recount: bool,
 }
 
 impl Unexplained {
@@ -56,12 +100,13 @@ impl Unexplained {
         let settled = self.cancelled.clamp(self.difference.min(0), self.difference.max(0));
         self.difference -= settled;
         self.cancelled -= settled;
+        self.needs_recount |= correction.change != amended && (self.difference, self.cancelled) != (0, 0);
         amended + settled
     }
 
     fn resized(self, old_size: u64, size: u64) -> Self {
         let resize = |units: i64| units.saturating_mul(signed(size)) / signed(old_size.max(1));
-        Self { difference: resize(self.difference), cancelled: resize(self.cancelled) }
+        Self { difference: resize(self.difference), cancelled: resize(self.cancelled), ..self }
     }
 }
 
@@ -71,15 +116,16 @@ impl Unexplained {
 pub(crate) fn note_count(
     tx: &Transaction<'_>,
     line: (BatchKey, SiteId),
-    position: u64,
+    (position, time_ms): (u64, u64),
     (mut count, size): (Unexplained, u64),
 ) -> NodeResult {
     let earlier = COUNTS.under(tx, &line).collect::<NodeResult<Vec<_>>>()?;
-    for (key, (open, old_size)) in earlier.into_iter().skip_while(|(_, (it, _))| it.cancelled == 0) {
+    for (key, (open, old_size, _)) in earlier.into_iter().skip_while(|(_, (it, ..))| it.cancelled == 0) {
         count.difference += open.resized(old_size, size).difference;
         COUNTS.remove(tx, &key)?;
     }
-    COUNTS.insert(tx, &(line.0, line.1, position), &(count, size))
+    RECOUNTS.set(tx, &line, count.needs_recount.then_some(&()))?;
+    COUNTS.insert(tx, &(line.0, line.1, position), &(count, size, time_ms))
 }
 
 impl JournalWriter<'_> {
@@ -109,17 +155,17 @@ impl JournalWriter<'_> {
         Ok(correction.change)
     }
 
-    /// Changes the units of the receipt `original`, and returns the number of the new entry.
+    /// Changes the units of the receipt `original`, which happened at `since_ms`, and returns the number of the new entry.
     pub(crate) fn correct_receipt(
         &mut self,
-        (batch, original): (&Batch, &JournalEntry),
+        (batch, site): (&Batch, SiteId),
+        (original, since_ms): (u64, u64),
         (change, is_amendment): (i64, bool),
         details: EntryDetails,
     ) -> Result<u64, Problem> {
-        let site = SiteId(original.site);
-        let shortfalls = super::dispensing::take_shortfalls(self, batch, original, change)?;
+        let shortfalls = super::dispensing::take_shortfalls(self, (batch, site), original, change)?;
         let covered: i64 = shortfalls.iter().map(|(units, _)| units).sum();
-        let correction = Correction { original: original.number, change: change - covered, is_amendment };
+        let correction = Correction { original, change: change - covered, is_amendment };
         let mut number = 0;
         let added = self.correct((batch, site), correction, |journal| {
             journal.limit_holds(batch, site, journal.stock(batch, site)?.units.saturating_add_signed(change))?;
@@ -129,24 +175,64 @@ impl JournalWriter<'_> {
             }
             Ok(())
         })?;
-        self.extend_holds(batch, site, added.max(0).unsigned_abs(), original.time_ms)?;
+        self.extend_holds(batch, site, added.max(0).unsigned_abs(), since_ms)?;
         Ok(number)
     }
 
     /// Finds the first approved count that saw the entry `number`.
     pub(super) fn count_after(&self, batch: &Batch, site: SiteId, number: u64) -> NodeResult<Option<CountKey>> {
-        let key = batch.key(self.booking.member);
-        COUNTS.under(self.tx, &(key.clone(), site)).from(&(key, site, number)).keys().next().transpose()
+        let member = self.booking.member;
+        Moment::of_entry(self.tx, member, number)?.next_count(self.tx, &(batch.key(member), site))
+    }
+
+    /// Runs `book` with the number of its first entry, and marks its entries as late.
+    pub(super) fn book_late<T>(
+        &mut self,
+        late: &LateEntry,
+        book: impl FnOnce(&mut Self, u64) -> Result<T, Problem>,
+    ) -> Result<T, Problem> {
+        let Self { tx, booking, .. } = *self;
+        let mark = |number| LATE_MOVEMENTS.insert(tx, &(booking.member, false, number), late);
+        let first = self.last_number() + 1;
+        mark(first)?;
+        let result = book(self, first)?;
+        (first..=self.last_number()).try_for_each(mark)?;
+        Ok(result)
+    }
+
+    /// Adds a task to count a batch at a location. The next approved count ends it.
+    pub(crate) fn request_recount(&self, batch: &Batch, site: SiteId) -> NodeResult {
+        RECOUNTS.insert(self.tx, &(batch.key(self.booking.member), site), &())
+    }
+
+    /// Gives the counts since the entry `first` to the batch that they really were of.
+    pub(super) fn move_counts(&self, [wrong, right]: [&Batch; 2], site: SiteId, first: u64) -> NodeResult {
+        let [wrong, right] = [wrong, right].map(|batch| (batch.key(self.booking.member), site));
+        if RECOUNTS.contains(self.tx, &wrong)? {
+            RECOUNTS.remove(self.tx, &wrong)?;
+            RECOUNTS.insert(self.tx, &right, &())?;
+        }
+        let counts = COUNTS.under(self.tx, &wrong).from(&(wrong.0.clone(), site, first));
+        for (key, mut count) in counts.collect::<NodeResult<Vec<_>>>()? {
+            COUNTS.remove(self.tx, &key)?;
+            let key = (right.0.clone(), site, key.2);
+            count.0.difference += COUNTS.get(self.tx, &key)?.map_or(0, |(own, ..)| own.difference);
+            COUNTS.insert(self.tx, &key, &count)?;
+        }
+        Ok(())
     }
 
     /// Takes the explained units out of the correction and out of the count that saw its original, and returns them.
     fn take_differences(&self, batch: &Batch, site: SiteId, correction: &mut Correction) -> Result<i64, Problem> {
         let Some(key) = self.count_after(batch, site, correction.original)? else { return Ok(0) };
         let size = self.stock(batch, site)?.contents.size();
-        let (count, old_size) = COUNTS.require(self.tx, &key)?;
-        let mut count = count.resized(old_size, size);
+        let (count, old_size, time_ms) = COUNTS.require(self.tx, &key)?;
+        let mut count = Unexplained { needs_recount: false, ..count.resized(old_size, size) };
         let explained = count.explain(*correction);
-        COUNTS.insert(self.tx, &key, &(count, size))?;
+        COUNTS.insert(self.tx, &key, &(count, size, time_ms))?;
+        if count.needs_recount {
+            self.request_recount(batch, site)?;
+        }
         // Only cancellations can be left.
         *correction = Correction { change: correction.change - explained, is_amendment: false, ..*correction };
         Ok(explained)
@@ -156,12 +242,14 @@ impl JournalWriter<'_> {
 /// A batch, a location, and the newest entry that the count saw.
 type CountKey = (BatchKey, SiteId, u64);
 
-struct_codec!(Unexplained { difference, cancelled });
+struct_codec!(Unexplained { difference, cancelled, needs_recount });
 struct_codec!(Correction { original, change, is_amendment });
 
 /// The reason of the adjustment that takes a stocktake's difference back.
-const COUNT_EXPLAINED: &str = "count-explained";
+pub(super) const COUNT_EXPLAINED: &str = "count-explained";
 
-const CORRECTIONS: Table<(MemberId, u64), Correction> = Table::new("stock-correction");
-/// Each approved count, with the pack size at the time.
-const COUNTS: Table<CountKey, (Unexplained, u64)> = Table::new("stock-count");
+pub(super) const CORRECTIONS: Table<(MemberId, u64), Correction> = Table::new("stock-correction");
+/// Each approved count, with its pack size and time.
+const COUNTS: Table<CountKey, (Unexplained, u64, u64)> = Table::new("stock-count");
+/// The lines whose stock is uncertain after a correction.
+pub(crate) const RECOUNTS: Table<(BatchKey, SiteId), ()> = Table::new("stock-recount");

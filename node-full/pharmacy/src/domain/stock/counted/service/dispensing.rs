@@ -2,6 +2,7 @@
 
 use super::{
     batch::{Amount, Batch, LineStock, signed},
+    corrections::{Correction, Moment},
     journal, location, overview,
     scan::NamedBatch,
     totals, writer,
@@ -10,7 +11,10 @@ use super::{
 use crate::domain::{
     medicines::types::quantity::PackContents,
     restrictions::{stock_holds, usability::Purpose},
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::{
+        counted::types::{EntryDetails, EntryKind, JournalEntry},
+        late::LateEntry,
+    },
 };
 use medproof_basics::{
     alert::Alert,
@@ -26,9 +30,10 @@ use medproof_records::DispensingKey;
 use medproof_rules::{Rule, body::SiteId};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 /// The current state of a dispensing. Its ID is the ID of the request that made it.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
 pub struct Dispensing {
     pub(crate) member: u32,
     pub(crate) id: [u8; 32],
@@ -51,6 +56,12 @@ pub struct Dispensing {
     pub(crate) returned_by: Option<[u8; 32]>,
     /// Whether it was undone as a mistake.
     pub(crate) is_mistake: bool,
+    /// Whether staff asked for whole packs, although `amount` counts base units.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_whole: bool,
+    /// The other batch numbers that the patient may have got.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) possible_lots: BTreeSet<String>,
 }
 
 /// A request to dispense from counted stock.
@@ -62,6 +73,10 @@ pub(crate) struct Demand<'a> {
     pub(crate) amount: Amount,
     /// Whether to book what the location lacks as an adjustment, and raise an alert, instead of refusing.
     pub(crate) allows_shortfall: bool,
+    /// Whether staff asked for whole packs.
+    pub(crate) is_whole: bool,
+    /// Set for a past fact, which no restriction refuses.
+    pub(crate) late: Option<&'a LateEntry>,
 }
 
 /// The way in which units come back from a patient.
@@ -92,20 +107,24 @@ pub(crate) fn dispense(
     }
     writer::commit(node, booking, EntryKind::Dispense, |writer| {
         let (stock, units) = check_dispensable(node, writer.tx, member, demand)?;
-        let lacking = units.unsigned_abs().saturating_sub(stock.units);
-        book_shortfall(writer, (batch, site), &booking.request, lacking)?;
+        let id = &booking.request;
+        let (entry, lacking) = if let Some(late) = demand.late {
+            writer.book_late(late, |writer, first| {
+                book_past(writer, (batch, site), (id, first), units.unsigned_abs(), details(id))
+            })?
+        } else {
+            let lacking = units.unsigned_abs().saturating_sub(stock.units);
+            book_shortfall(writer, (batch, site), id, lacking)?;
+            (writer.append(EntryKind::Dispense, batch, site, -units, details(id))?, lacking)
+        };
         let mut dispensing = Dispensing {
             member: member.0,
-            id: booking.request.0,
-            entry: writer.append(EntryKind::Dispense, batch, site, -units, details(&booking.request))?,
-            corrected_entry: None,
+            id: id.0,
+            entry,
             amount,
             is_in_units,
-            shortfall: 0,
-            opened_units: 0,
-            returned: 0,
-            returned_by: None,
-            is_mistake: false,
+            is_whole: demand.is_whole,
+            ..Dispensing::default()
         };
         dispensing.set_shortfall(lacking, stock.contents);
         dispensing.save(writer.tx)
@@ -113,8 +132,53 @@ pub(crate) fn dispense(
     Dispensing::read(&node.view(), member, &booking.request)
 }
 
+/// Takes the units of the dispensing `id`, which left at the moment of the entry `original`. Returns the number of the
+/// new entry, and the units that the books lacked.
+pub(super) fn book_past(
+    writer: &mut JournalWriter<'_>,
+    (batch, site): (&Batch, SiteId),
+    (id, original): (&Digest, u64),
+    units: u64,
+    details: EntryDetails,
+) -> Result<(u64, u64), Problem> {
+    let is_counted = writer.count_after(batch, site, original)?.is_some();
+    let lacking = if is_counted { 0 } else { units.saturating_sub(writer.stock(batch, site)?.units) };
+    let mut entry = 0;
+    writer.correct(
+        (batch, site),
+        Correction { original, change: -signed(units - lacking), is_amendment: true },
+        |writer| {
+            book_shortfall(writer, (batch, site), id, lacking)?;
+            writer.limit_holds(batch, site, writer.stock(batch, site)?.units.saturating_sub(units))?;
+            entry = writer.append(EntryKind::Dispense, batch, site, -signed(units), details)?;
+            Ok(())
+        },
+    )?;
+    Ok((entry, lacking))
+}
+
+/// Books the late dispensing of units that the books have in a pack with a serial, or have written off from it. An
+/// adjustment supplies them, and cancels that write-off.
+pub(crate) fn dispense_from_pack(
+    writer: &mut JournalWriter<'_>,
+    (batch, site): (&Batch, SiteId),
+    amount: u16,
+    late: &LateEntry,
+) -> Result<(), Problem> {
+    let Booking { member, request: id, .. } = writer.booking;
+    let entry = writer.book_late(late, |writer, original| {
+        writer.correct((batch, site), Correction { original, change: 0, is_amendment: true }, |writer| {
+            writer.append(EntryKind::Adjustment, batch, site, amount.into(), EntryDetails::default())?;
+            writer.append(EntryKind::Dispense, batch, site, -i64::from(amount), details(&id)).map(drop)
+        })?;
+        Ok(writer.last_number())
+    })?;
+    let new = Dispensing { member: member.0, id: id.0, entry, amount, ..Dispensing::default() };
+    Dispensing { is_in_units: true, shortfall: amount, ..new }.save(writer.tx)
+}
+
 /// Adds the base units that the books lack for the dispensing `id`, and raises an alert.
-pub(super) fn book_shortfall(
+fn book_shortfall(
     writer: &mut JournalWriter<'_>,
     (batch, site): (&Batch, SiteId),
     id: &Digest,
@@ -147,7 +211,9 @@ fn check_dispensable(
 ) -> Result<(LineStock, i64), Problem> {
     let (batch, view) = (&demand.named.batch, node.view());
     let index = LedgerIndex::new(&view);
-    batch.require_usable(node, member, Purpose::HandOut, demand.named.printed_expiry)?;
+    if demand.late.is_none() {
+        batch.require_usable(node, member, Purpose::HandOut, demand.named.printed_expiry)?;
+    }
     let stock = batch.stock(rows, &index, member, demand.site)?;
     if stock.units == 0 {
         if !batch.was_received(rows, member)? && batch.has_serials(&index)? {
@@ -159,8 +225,13 @@ fn check_dispensable(
     if units.unsigned_abs() <= stock.free() {
         return Ok((stock, units));
     }
-    // Units that the books do not know may be from the part on hold, wherever that is booked.
-    if !stock_holds::on_parts(rows, &batch.key(member))?.is_empty() {
+    if let Some(late) = demand.late {
+        let count = Moment::late(late).next_count(rows, &(batch.key(member), demand.site))?;
+        if units.unsigned_abs() <= stock.units || count.is_some() {
+            return Ok((stock, units));
+        }
+    } else if !stock_holds::on_parts(rows, &batch.key(member))?.is_empty() {
+        // Units that the books do not know may be from the part on hold, wherever that is booked.
         return Err(Problem::new(Code::NodeStockHeld));
     }
     if !demand.allows_shortfall {
@@ -173,23 +244,30 @@ fn check_dispensable(
 /// Takes up to `units` out of the shortfalls since `receipt`, which had too few. Returns the adjustments to reverse.
 pub(super) fn take_shortfalls(
     writer: &JournalWriter<'_>,
-    batch: &Batch,
-    receipt: &JournalEntry,
+    (batch, received_at): (&Batch, SiteId),
+    receipt: u64,
     mut units: i64,
 ) -> Result<Vec<(i64, EntryDetails)>, Problem> {
     let member = writer.booking.member;
-    let contents = writer.stock(batch, SiteId(receipt.site))?.contents;
+    let contents = writer.stock(batch, received_at)?.contents;
+    let moment = Moment::of_entry(writer.tx, member, receipt)?;
     let mut taken = Vec::new();
     for entry in totals::of_batch(writer.tx, batch.key(member)) {
-        let JournalEntry { number, kind, site, details, .. } = entry?;
-        let is_relevant = kind == EntryKind::Adjustment && number > receipt.number && site == receipt.site;
+        let JournalEntry { number, time_ms, kind, site, details, .. } = entry?;
+        let is_relevant = kind == EntryKind::Adjustment && moment.precedes(number, time_ms);
         let Some(id) = details.dispensing.as_deref().and_then(from_hex).filter(|_| is_relevant) else { continue };
         let Some(mut dispensing) = Dispensing::find(writer.tx, member, &Digest(id))? else { continue };
         let factor = dispensing.factor(contents);
         let open = u64::from(dispensing.shortfall.saturating_sub(dispensing.returned)) * factor;
         let covered = units.min(signed(open.saturating_sub(dispensing.opened_units)));
         // A shortfall's entry comes right before its dispensing's. Any other is from before a corrected batch.
-        if covered > 0 && dispensing.newest_entry() == number + 1 {
+        if covered <= 0 || dispensing.newest_entry() != number + 1 {
+            continue;
+        }
+        if site != received_at.0 {
+            // The units may have gone there without a move.
+            writer.request_recount(batch, received_at)?;
+        } else {
             dispensing.opened_units += covered.unsigned_abs();
             DISPENSINGS.insert(writer.tx, &(member.0, id), &dispensing)?;
             units -= covered;
@@ -230,6 +308,20 @@ impl Dispensing {
         DISPENSINGS.get(rows, &(member.0, id.0))
     }
 
+    /// Returns the dispensing that an entry belongs to.
+    pub(super) fn of_entry(
+        rows: &impl Readable,
+        member: MemberId,
+        entry: &JournalEntry,
+    ) -> Result<Option<Self>, NodeError> {
+        entry
+            .details
+            .dispensing
+            .as_deref()
+            .and_then(from_hex)
+            .map_or(Ok(None), |id| Self::find(rows, member, &Digest(id)))
+    }
+
     /// Reads the dispensing's first journal entry, and its batch after any correction.
     pub(crate) fn entry_and_batch(&self, node: &Node) -> Result<(JournalEntry, Batch), Problem> {
         let view = node.view();
@@ -250,7 +342,7 @@ impl Dispensing {
         Ok(DispensingKey::new(member, &Digest(self.id), &index.paths().lot(&product, &lot)))
     }
 
-    fn newest_entry(&self) -> u64 {
+    pub(super) fn newest_entry(&self) -> u64 {
         self.corrected_entry.unwrap_or(self.entry)
     }
 
@@ -293,7 +385,8 @@ impl Dispensing {
     /// Notes that the patient's record shows this state. A later reversal or correction stays due.
     pub(crate) fn mark_recorded(&self, db: &Database) -> Result<(), NodeError> {
         db.write(MemberId(self.member), |tx| {
-            if DISPENSINGS.require(tx, &(self.member, self.id))?.corrected_entry != self.corrected_entry {
+            let newest = DISPENSINGS.require(tx, &(self.member, self.id))?;
+            if newest.corrected_entry != self.corrected_entry || newest.possible_lots != self.possible_lots {
                 return RECORDS_DUE.insert(tx, &(self.member, self.id, self.returned), &());
             }
             let due = RECORDS_DUE.under(tx, &(self.member, self.id)).keys().collect::<Result<Vec<_>, _>>()?;

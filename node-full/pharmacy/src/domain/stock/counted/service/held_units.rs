@@ -75,6 +75,12 @@ impl JournalWriter<'_> {
         Ok(leaving)
     }
 
+    /// Ends all holds at a location, and returns them for [`Self::carry_holds`].
+    pub(super) fn take_holds(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
+        let holds = self.holds_at(batch, site)?;
+        self.limit_holds(batch, site, 0).map(|()| holds)
+    }
+
     /// Places the holds from [`Self::take_from_hold`] at the units' new location.
     pub(super) fn carry_holds(&self, batch: &Batch, site: SiteId, holds: HeldUnits) -> Result<(), Problem> {
         let mut new_ids = BTreeMap::new();
@@ -84,7 +90,12 @@ impl JournalWriter<'_> {
         for (hold, units) in holds {
             let includes = hold.includes.iter().filter_map(|id| new_ids.get(id).cloned()).collect();
             let id = new_ids.get(&hold.id).cloned().unwrap_or_default();
-            self.set_held(batch, site, StoredHold { id, includes, covered_all: false, ..hold }, units)?;
+            self.set_held(
+                batch,
+                site,
+                StoredHold { id, lot: Some(batch.lot.as_str().into()), includes, covered_all: false, ..hold },
+                units,
+            )?;
         }
         Ok(())
     }

@@ -17,20 +17,23 @@ pub mod journal;
 pub(crate) mod location;
 pub mod overview;
 pub mod requests;
+pub(crate) mod restatement;
 pub(crate) mod returned_boxes;
 pub(crate) mod reversal;
 pub(crate) mod scan;
+pub(crate) mod surplus;
 pub(crate) mod suspect_boxes;
 pub(crate) mod totals;
 mod verify;
 pub(crate) mod writer;
+pub(crate) mod wrong_batch;
 
 pub use anchor::{anchor, anchor_due};
 pub use booking::{
     Adjustment, BookedLine, Delivery, Line, StockLine, adjust, check_receipt, receive, return_to_supplier,
     text as checked_text, transfer, write_off,
 };
-pub(crate) use booking::{adjust_units, append_receipt};
+pub(crate) use booking::{Arrival, adjust_units, append_receipt};
 pub use journal::{Balance, balances, entries};
 pub use location::{location, ward, ward_warning};
 pub use verify::verify;

@@ -5,7 +5,8 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, scan, writer,
+    location, scan,
+    writer::{self, JournalWriter},
 };
 use crate::domain::{
     controlled,
@@ -41,6 +42,7 @@ pub fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliv
         booking::append_return(journal, &delivery, request.reason.as_deref(), &lines)?;
         purchase.as_ref().map_or(Ok(()), |purchase| {
             purchase.check_return(journal.tx, &goods)?;
+            require_ordered(journal, purchase, &lines)?;
             purchase.book_return(journal.tx, &origin.request, &goods)
         })
     })?;
@@ -48,6 +50,18 @@ pub fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliv
         node.local_changes().note(origin.member, LocalChange::Orders);
     }
     Ok(entries)
+}
+
+/// Refuses to count a batch against an order under which it never arrived.
+fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[BookedLine]) -> Result<(), Problem> {
+    for (item, line) in lines.iter().enumerate() {
+        let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
+        let mut orders = entries.filter(|it| it.kind == EntryKind::Receipt).filter_map(|it| it.details.order);
+        if !orders.any(|order| purchase.is_named(&order)) {
+            return Err(invalid::value("order", line.lot.as_str(), "invalid.order-batch").extra("item", item));
+        }
+    }
+    Ok(())
 }
 
 fn require_countersigner(node: &Node, origin: Booking<'_>, lines: &[BookedLine]) -> Result<(), Problem> {

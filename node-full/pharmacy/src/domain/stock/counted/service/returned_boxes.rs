@@ -4,7 +4,10 @@
 //! as were released, so a copy of the code is still caught.
 
 use super::{batch::Batch, dispensing::Dispensing};
-use crate::domain::{medicines::service::own, restrictions::stock_holds::StoredHold};
+use crate::domain::{
+    medicines::{service::own, types::quantity::PackContents},
+    restrictions::stock_holds::StoredHold,
+};
 use medproof_basics::{
     db::{Readable, Table, Transaction},
     error::Result,
@@ -28,9 +31,18 @@ pub(super) fn release(
         return Ok(());
     };
     let units = part.units(own::batch_contents(tx, index, &(member, product.clone(), lot.clone()))?.size());
-    let key = (member, pack);
-    let earlier = RELEASED.get(tx, &key)?.map_or(0, |(.., units)| units);
-    RELEASED.insert(tx, &key, &(product.clone(), lot, earlier + units))
+    add(tx, &(member, pack), (product, lot), units.cast_signed())
+}
+
+/// Changes the number of counted units that are in a box.
+pub(crate) fn add(
+    tx: &Transaction<'_>,
+    key: &(MemberId, PackId),
+    (product, lot): (&ProductCode, Lot),
+    units: i64,
+) -> Result {
+    let earlier = RELEASED.get(tx, key)?.map_or(0, |(.., units)| units);
+    RELEASED.insert(tx, key, &(product.clone(), lot, earlier.saturating_add_signed(units)))
 }
 
 /// Returns the batch of a released box and its remaining units, if it has any apart from those of `request`.
@@ -43,13 +55,25 @@ pub(crate) fn available(
     let key = (member, pack.clone());
     let Some((product, lot, mut units)) = RELEASED.get(index.view(), &key)? else { return Ok(None) };
     let contents = own::batch_contents(index.view(), index, &(member, product.clone(), lot.clone()))?;
-    for row in DISPENSINGS.under(index.view(), &key).keys() {
-        let (.., id) = row?;
-        let given = Dispensing::find(index.view(), member, &id)?.filter(|it| !it.is_mistake && request != Some(&id));
-        units = units.saturating_sub(given.map_or(0, |given| u64::from(given.amount) * given.factor(contents)));
-    }
+    units = units.saturating_sub(dispensed(index.view(), &key, contents, request)?);
     let is_empty = matches!(index.leaf(&index.paths().pack(pack))?, Some(Leaf::Pack(leaf)) if leaf.state == State::Dispensed.into());
     Ok(Batch::find(index, &product, &lot).ok().filter(|_| is_empty && units > 0).map(|batch| (batch, units)))
+}
+
+/// Sums the counted units that were dispensed under a box's code, apart from those of `request`.
+pub(crate) fn dispensed(
+    rows: &impl Readable,
+    key: &(MemberId, PackId),
+    contents: PackContents,
+    request: Option<&Digest>,
+) -> Result<u64> {
+    let mut units = 0;
+    for row in DISPENSINGS.under(rows, key).keys() {
+        let (member, _, id) = row?;
+        let given = Dispensing::find(rows, member, &id)?.filter(|it| !it.is_mistake && request != Some(&id));
+        units += given.map_or(0, |given| u64::from(given.amount) * given.factor(contents));
+    }
+    Ok(units)
 }
 
 /// Notes that a request dispenses from the box. It counts once the dispensing is booked.

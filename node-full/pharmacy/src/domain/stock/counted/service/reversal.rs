@@ -3,7 +3,7 @@
 use super::{
     batch::{Batch, signed},
     corrections::Correction,
-    dispensing::{Dispensing, Reversal, SHORTFALL_REASON, book_shortfall, details},
+    dispensing::{Dispensing, Reversal, SHORTFALL_REASON, book_past, details},
     location, totals,
     writer::{self, Booking, JournalWriter},
 };
@@ -76,15 +76,8 @@ pub(crate) fn rebook(
     if units > 0 {
         restocked.book(writer, (EntryKind::Undo, true), details.clone())?;
     }
-    let is_counted = writer.count_after(right, site, entry.number)?.is_some();
-    let lacking = if is_counted { 0 } else { units.saturating_sub(stock.units) };
-    let correction = Correction { original: entry.number, change: -signed(units - lacking), is_amendment: true };
-    writer.correct((right, site), correction, |writer| {
-        book_shortfall(writer, (right, site), id, lacking)?;
-        writer.limit_holds(right, site, writer.stock(right, site)?.units.saturating_sub(units))?;
-        dispensing.corrected_entry = Some(writer.append(EntryKind::Dispense, right, site, -signed(units), details)?);
-        Ok(())
-    })?;
+    let (number, lacking) = book_past(writer, (right, site), (id, entry.number), units, details)?;
+    dispensing.corrected_entry = Some(number);
     if dispensing.returned > 0 {
         let member = writer.booking.member;
         let first = (member, names::product(&entry.product)?, names::lot(&entry.lot)?);

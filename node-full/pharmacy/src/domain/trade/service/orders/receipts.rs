@@ -110,6 +110,11 @@ impl Purchase {
         Ok(Self { orders, order })
     }
 
+    /// Returns true if `number` is this order's number or ID.
+    pub(crate) fn is_named(&self, number: &str) -> bool {
+        find(&self.orders, self.order.head.buyer, number, OrderRole::Buyer).is_ok_and(|it| it.id == self.order.head.id)
+    }
+
     /// Compares goods with what the order still allows after the bookings in `rows`, except that of `request`.
     pub(crate) fn check(
         &self,

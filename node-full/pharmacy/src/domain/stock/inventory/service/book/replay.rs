@@ -6,9 +6,12 @@ use super::{
     contents::PastContents,
     stays::{self, PackMove},
 };
-use crate::domain::stock::counted::{
-    service::{batch::signed, journal},
-    types::EntryKind,
+use crate::domain::stock::{
+    counted::{
+        service::{batch::signed, journal},
+        types::EntryKind,
+    },
+    late::{LATE_MOVEMENTS, LATE_REQUESTS},
 };
 use medproof_basics::{clock::format_day, db::Transaction, error::Result, identifiers::parse_product};
 use medproof_core::{
@@ -118,6 +121,9 @@ impl EventPosting<'_> {
         }
         let body =
             EventBody::decode(event.head().kind, event.body()).map_err(|cause| PACKS.damaged().with_source(cause))?;
+        if let Some(late) = LATE_REQUESTS.get(self.tx, &(self.member, body.idempotency))? {
+            LATE_MOVEMENTS.insert(self.tx, &(self.member, true, self.position.0), &late)?;
+        }
         let act = body.act;
         if let Some(effect) = effect_of(&act, is_own) {
             for pack in history::packs_at(&self.index, items::affected_by(&act), self.position)? {

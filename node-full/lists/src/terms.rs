@@ -1,0 +1,117 @@
+//! The hospital's own codes, costs and selling prices in a list.
+
+use crate::{
+    assign::Assignment,
+    cell::{Cell, RawRow},
+    columns::ColumnLayout,
+    error::{Code, ListError, Result},
+    heading::{ColumnKind, bracketed},
+    stock::assign_clearest,
+};
+use medproof_core::{
+    coverage::narrow,
+    hash::sha256,
+    identity::{ProductCode, ProductCodeScheme},
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The codes and prices of a list.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ListedTerms {
+    /// The hospital's own codes, by the index of their product.
+    pub own_codes: BTreeMap<usize, BTreeSet<String>>,
+    /// The selling prices, by the index of their product.
+    pub prices: BTreeMap<usize, Vec<ListedPrice>>,
+    /// The costs, by the index of their lot.
+    pub costs: BTreeMap<usize, Vec<ListedPrice>>,
+}
+
+/// The price in one row, or in several that follow each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "plain data")]
+pub struct ListedPrice {
+    /// The first row.
+    pub row: u32,
+    /// The price in ten-thousandths.
+    pub amount: u64,
+    /// The unit that it is for. Without one, that is a pack.
+    pub per: Option<String>,
+    /// The quantity that has this price, in `unit`.
+    pub quantity: u64,
+    /// The unit of the quantity.
+    pub unit: Option<String>,
+}
+
+impl ListedPrice {
+    /// Reads a row's cost or selling price. It is for the row's unit, unless the heading names one, as in `进价(元/盒)`.
+    pub(crate) fn read(
+        columns: &ColumnLayout,
+        record: &RawRow,
+        field: ColumnKind,
+        (quantity, unit): (u64, Option<&str>),
+    ) -> Result<Option<Self>> {
+        let cell = columns.find(field).and_then(|index| record.cells.get(index));
+        let Some(cell) = cell.filter(|cell| !cell.is_empty()) else { return Ok(None) };
+        let name = columns.name(field);
+        let error = || ListError::new(Code::NotePrice).with("column", name).with("found", cell.display_text());
+        let amount = amount(cell).ok_or_else(|| error().in_row(record.number))?;
+        let stated =
+            bracketed(name).and_then(|text| ["/", "／", "per ", "每"].iter().find_map(|sign| text.split_once(sign)));
+        let per = stated.map(|(_, unit)| unit.trim()).or(unit).map(String::from);
+        Ok(Some(Self { row: record.number, amount, per, quantity, unit: unit.map(String::from) }))
+    }
+
+    pub(crate) fn add_to(self, prices: &mut Vec<Self>) {
+        match prices.last_mut().filter(|it| (it.amount, &it.per, &it.unit) == (self.amount, &self.per, &self.unit)) {
+            Some(last) => last.quantity += self.quantity,
+            None => prices.push(self),
+        }
+    }
+}
+
+/// Makes the product code of a medicine without a barcode: a national code of XX, which ISO 3166 leaves to users.
+/// An own code that does not fit, such as one in Chinese, is hashed.
+pub fn own_product(own: &str) -> Result<ProductCode> {
+    let national = |code: &str| ProductCode::new(ProductCodeScheme::National, &format!("XX{code}"));
+    let hash = || sha256(own.as_bytes()).0.iter().take(10).fold(0, |sum, byte| sum << 8 | u128::from(*byte));
+    national(own).or_else(|_| national(&format!("{:020X}", hash()))).map_err(|_| ListError::new(Code::NoProduct))
+}
+
+/// Assigns the columns. A bare "Price" (单价) may be either, so it is left to the user.
+pub(crate) fn assign(assignment: &mut Assignment<'_>) {
+    for (field, headings) in HEADINGS {
+        let groups: Vec<Vec<_>> = headings.split('|').map(|group| group.split_whitespace().collect()).collect();
+        assign_clearest(assignment, field, &Vec::from_iter(groups.iter().map(Vec::as_slice)));
+    }
+}
+
+/// Parses `12.5`, `¥1,200.00` or `12,50`. Refuses `1,200`, whose meaning depends on the country.
+fn amount(cell: &Cell) -> Option<u64> {
+    let text: String = cell.display_text().chars().map(narrow).collect();
+    let text = text.trim_matches(['¥', '￥', '$', '€', '£', '元', ' ']).replace('。', ".");
+    let text = match text.rsplit_once(',') {
+        Some((_, rest)) if rest.find('.') == Some(3) => text.replace(',', ""),
+        Some((_, rest)) if rest.len() < 3 => text.replace(',', "."),
+        _ => text,
+    };
+    let number = text.parse::<f64>().ok().filter(|number| (0.0..1e9).contains(number))?;
+    format!("{:.0}", number * 1e4).parse().ok()
+}
+
+/// The headings of each field, in groups with the clearest first.
+const HEADINGS: [(ColumnKind, &str); 4] = [
+    (
+        ColumnKind::OwnCode,
+        "owncode hospitalcode localcode hiscode 院内编码 院内代码 院内码 院内药品编码 医院编码 药品内码",
+    ),
+    (
+        ColumnKind::Cost,
+        "unitcost costprice purchaseprice costperpack 进价 进货价 购进价 采购价 购进单价 采购单价 | cost 成本价",
+    ),
+    (ColumnKind::Price, "sellingprice retailprice saleprice 零售价 零售单价 | 售价 销售价"),
+    (
+        ColumnKind::Storage,
+        "storagetemperature 储存温度 | storage storageconditions 储存条件 贮藏条件 存储条件 贮存条件 储藏条件 贮藏",
+    ),
+];

@@ -1,0 +1,143 @@
+//! Books a batch's history again, under its right number or pack size.
+//!
+//! The entries are cancelled newest first, and repeated oldest first, so no balance is ever negative.
+
+use super::{
+    batch::{Batch, signed},
+    corrections::{CORRECTIONS, Correction},
+    dispensing::{Dispensing, SHORTFALL_REASON},
+    totals,
+    writer::JournalWriter,
+};
+use crate::domain::{
+    medicines::service::own,
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+};
+use medproof_basics::db::Table;
+use medproof_core::identity::MemberId;
+use medproof_platform::api::problem::Problem;
+use medproof_rules::body::SiteId;
+use std::{collections::BTreeSet, num::NonZeroU16};
+
+/// An entry that has been booked again.
+pub(crate) struct Restated {
+    pub(crate) entry: JournalEntry,
+    pub(crate) cancellation: u64,
+    pub(crate) repetition: u64,
+}
+
+impl JournalWriter<'_> {
+    /// Lists the entries of a batch that no restatement has cancelled, oldest first.
+    pub(crate) fn live_entries(&self, batch: &Batch) -> Result<Vec<JournalEntry>, Problem> {
+        let mut live = Vec::new();
+        for entry in totals::of_batch(self.tx, batch.key(self.booking.member)) {
+            let entry = entry?;
+            match RESTATEMENTS.get(self.tx, &(self.booking.member, entry.number))? {
+                Some((true, _)) => drop(live.pop()),
+                _ => live.push(entry),
+            }
+        }
+        Ok(live)
+    }
+
+    /// Gives a batch another pack size. Whole packs stay packs, and loose units stay units.
+    pub(crate) fn convert(&mut self, batch: &Batch, size: NonZeroU16, reason: &str) -> Result<Vec<Restated>, Problem> {
+        let entries = self.live_entries(batch)?;
+        let stocked = batch.sites(self.tx, self.booking.member)?;
+        let restated = self.restate([batch, batch], entries, Some(size), reason)?;
+        // Staff may have handed out a whole box as its wrong number of units.
+        for site in stocked.into_iter().chain(batch.sites(self.tx, self.booking.member)?) {
+            self.request_recount(batch, site)?;
+        }
+        Ok(restated)
+    }
+
+    /// Moves the newest `entries` of one batch, which start from empty stock, to another, with their holds.
+    pub(super) fn restate(
+        &mut self,
+        [wrong, right]: [&Batch; 2],
+        entries: Vec<JournalEntry>,
+        new_size: Option<NonZeroU16>,
+        reason: &str,
+    ) -> Result<Vec<Restated>, Problem> {
+        let member = self.booking.member;
+        let old_size = own::batch_contents(self.tx, &self.index, &wrong.key(member))?.size();
+        let sizes = [old_size, new_size.map_or(old_size, |size| size.get().into())];
+        let mut holds = Vec::new();
+        for site in sites(&entries) {
+            holds.push((site, self.stock(wrong, site)?.units, self.take_holds(wrong, site)?));
+        }
+        let mut restated = Vec::new();
+        for entry in entries.into_iter().rev() {
+            let kind = if entry.kind == EntryKind::Dispense { EntryKind::Undo } else { entry.kind };
+            let details = EntryDetails { reason: Some(reason.to_owned()), ..entry.details.clone() };
+            let cancellation = self.append(kind, wrong, SiteId(entry.site), -entry.units_at(old_size), details)?;
+            self.mark(cancellation, &entry, (true, reason))?;
+            restated.push(Restated { entry, cancellation, repetition: 0 });
+        }
+        new_size.iter().try_for_each(|size| own::set_pack_size(self.tx, &right.key(member), *size))?;
+        restated.reverse();
+        for it in &mut restated {
+            it.repetition = self.repeat(right, &it.entry, sizes)?;
+            self.mark(it.repetition, &it.entry, (false, reason))?;
+        }
+        for (site, before, mut holds) in holds {
+            let after = self.stock(right, site)?.units;
+            for (_, held) in holds.iter_mut().filter(|_| new_size.is_some()) {
+                *held = if *held >= before { after } else { resized(signed(*held), sizes).unsigned_abs().min(after) };
+            }
+            self.carry_holds(right, site, holds)?;
+        }
+        Ok(restated)
+    }
+
+    fn repeat(&mut self, batch: &Batch, entry: &JournalEntry, sizes @ [old, new]: [u64; 2]) -> Result<u64, Problem> {
+        let site = SiteId(entry.site);
+        let mut dispensing = Dispensing::of_entry(self.tx, self.booking.member, entry)?;
+        if let Some(it) = dispensing.as_mut().filter(|it| old != new && it.is_in_units && it.is_whole)
+            && (it.returned, it.shortfall) == (0, 0)
+        {
+            it.amount /= u16::try_from(old).unwrap_or(1);
+            it.is_in_units = false;
+        }
+        let is_loose = dispensing.as_ref().is_some_and(|it| it.is_in_units);
+        let change = if is_loose { entry.units_at(old) } else { resized(entry.units_at(old), sizes) };
+        let lacking = -change - signed(self.stock(batch, site)?.units);
+        if lacking > 0 {
+            let details = EntryDetails { reason: Some(SHORTFALL_REASON.to_owned()), ..EntryDetails::default() };
+            self.append(EntryKind::Adjustment, batch, site, lacking, details)?;
+        }
+        let number = self.append(entry.kind, batch, site, change, entry.details.clone())?;
+        if let Some(mut dispensing) = dispensing.filter(|it| it.newest_entry() == entry.number) {
+            dispensing.corrected_entry = Some(number);
+            dispensing.save(self.tx)?;
+        }
+        Ok(number)
+    }
+
+    /// Notes that the entry `number` cancels or repeats `entry`.
+    pub(super) fn mark(
+        &self,
+        number: u64,
+        entry: &JournalEntry,
+        (is_cancellation, reason): (bool, &str),
+    ) -> Result<(), Problem> {
+        let key = (self.booking.member, number);
+        let original = Correction::root(self.tx, key.0, entry.number)?;
+        CORRECTIONS.insert(self.tx, &key, &Correction { original, change: 0, is_amendment: true })?;
+        Ok(RESTATEMENTS.insert(self.tx, &key, &(is_cancellation, reason.to_owned()))?)
+    }
+}
+
+/// Lists the locations of some entries.
+pub(super) fn sites(entries: &[JournalEntry]) -> Vec<SiteId> {
+    entries.iter().map(|entry| entry.site).collect::<BTreeSet<_>>().into_iter().map(SiteId).collect()
+}
+
+fn resized(units: i64, sizes: [u64; 2]) -> i64 {
+    let [old, new] = sizes.map(signed);
+    units / old * new + units % old
+}
+
+/// The entries of restatements: whether each cancels the newest live entry, and the reason.
+pub(crate) const RESTATEMENTS: Table<(MemberId, u64), (bool, String)> = Table::new("stock-restatement");

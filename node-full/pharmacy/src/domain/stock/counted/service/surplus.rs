@@ -1,0 +1,113 @@
+//! Units that a stocktake finds in a pack with a serial, beyond those on the ledger. They become counted stock.
+
+use super::{
+    batch::{Batch, signed},
+    corrections::COUNT_EXPLAINED,
+    returned_boxes, scan,
+    writer::{self, Booking, JournalWriter},
+};
+use crate::domain::{
+    medicines::service::own::{self, BatchKey},
+    pack_history::{HistoryReader, LOOSE_RETURNS},
+    stock::counted::types::{EntryDetails, EntryKind},
+};
+use medproof_basics::{db::Table, struct_codec};
+use medproof_core::identity::{MemberId, PackId};
+use medproof_ledger::node::Node;
+use medproof_platform::api::problem::Problem;
+use medproof_rules::{Rule, body::SiteId};
+use std::num::NonZeroU16;
+
+impl JournalWriter<'_> {
+    /// Returns the counted batch for units from a pack that had `full` of them, and fixes its pack size.
+    pub(crate) fn batch_of_pack(&self, pack: &PackId, full: u16, site: SiteId) -> Result<Batch, Problem> {
+        let member = self.booking.member;
+        let lot = self.index.lot_of(pack)?.ok_or_else(|| Problem::new(Rule::LotAbsent))?.lot;
+        let mut batch = Batch::find(&self.index, &pack.product, &lot)?;
+        // Join the boxes that are counted under a linked code. A second line would hide them from scans of this code.
+        for counted in scan::in_stock(&self.index, member, &pack.product, Some(&lot))? {
+            if self.stock(&counted, site)?.contents.size() == u64::from(full) {
+                batch = counted;
+                break;
+            }
+        }
+        if let Some(full) = NonZeroU16::new(full).filter(|full| full.get() > 1) {
+            own::fix_pack_size(self.tx, &batch.key(member), full)?;
+        }
+        Ok(batch)
+    }
+
+    /// Books the surplus. The pack's code dispenses it once the pack is empty on the ledger.
+    pub(crate) fn add_surplus(
+        &mut self,
+        pack: &PackId,
+        site: SiteId,
+        units: u64,
+        reason: String,
+    ) -> Result<(), Problem> {
+        let history = HistoryReader::new(&self.index).read(pack)?;
+        let batch = self.batch_of_pack(pack, history.full, site)?;
+        self.append(EntryKind::Adjustment, &batch, site, signed(units), details(pack, reason))?;
+        let key = (self.booking.member, pack.clone());
+        let dispensings = history.dispensings.len() as u64;
+        let undone = undone_units(self, pack, dispensings)?;
+        SURPLUSES.insert(self.tx, &key, &Surplus { line: (batch.key(key.0), site), units, dispensings, undone })?;
+        Ok(returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?)
+    }
+}
+
+/// Takes a pack's surplus back, as far as the undo of an earlier dispensing has put those units into the pack again.
+pub(crate) fn explain(node: &Node, booking: Booking<'_>, pack: &PackId) -> Result<(), Problem> {
+    let key = (booking.member, pack.clone());
+    if !SURPLUSES.contains(&node.view(), &key)? {
+        return Ok(());
+    }
+    let booked = writer::commit(node, booking, EntryKind::Adjustment, |journal| {
+        let Surplus { line: ((_, product, lot), site), units, dispensings, undone } =
+            SURPLUSES.require(journal.tx, &key)?;
+        let batch = Batch::find(&journal.index, &product, &lot)?;
+        let now_undone = undone_units(journal, pack, dispensings)?;
+        let explained = now_undone.saturating_sub(undone).min(units).min(journal.stock(&batch, site)?.units);
+        if explained > 0 {
+            journal.append(
+                EntryKind::Adjustment,
+                &batch,
+                site,
+                -signed(explained),
+                details(pack, COUNT_EXPLAINED.into()),
+            )?;
+            returned_boxes::add(journal.tx, &key, (&product, lot), -signed(explained))?;
+        }
+        let rest =
+            Surplus { line: (batch.key(key.0), site), units: units - explained, dispensings, undone: now_undone };
+        Ok(SURPLUSES.insert(journal.tx, &key, &rest)?)
+    });
+    booked.map(drop)
+}
+
+/// Sums the units that went back into a pack from its first `count` dispensings.
+fn undone_units(journal: &JournalWriter<'_>, pack: &PackId, count: u64) -> Result<u64, Problem> {
+    let mut units = 0;
+    for (_, it) in (0..count).zip(HistoryReader::new(&journal.index).read(pack)?.dispensings) {
+        let loose = LOOSE_RETURNS.get(journal.index.view(), &(pack.clone(), it.id))?.map_or(0, |(units, _)| units);
+        units += u64::from(it.returned.saturating_sub(loose));
+    }
+    Ok(units)
+}
+
+fn details(pack: &PackId, reason: String) -> EntryDetails {
+    EntryDetails { reason: Some(reason), serial: Some(pack.serial.as_str().to_owned()), ..EntryDetails::default() }
+}
+
+/// The surplus of a pack's newest count.
+struct Surplus {
+    line: (BatchKey, SiteId),
+    units: u64,
+    /// The number of dispensings before the count, and their units that are known to be back in the pack.
+    dispensings: u64,
+    undone: u64,
+}
+
+struct_codec!(Surplus { line, units, dispensings, undone });
+
+const SURPLUSES: Table<(MemberId, PackId), Surplus> = Table::new("pack-surplus");

@@ -1,0 +1,149 @@
+//! Moves a receipt to the batch that really arrived.
+//!
+//! If all of the wrong batch's stock came from that receipt, its whole history moves. Otherwise nobody knows which units
+//! went where: only the receipt moves, the patients since may have got either batch, and staff must count both.
+
+use super::{
+    batch::{Batch, signed},
+    corrections::Correction,
+    dispensing::{Dispensing, take_shortfalls},
+    restatement::{Restated, sites},
+    writer::JournalWriter,
+};
+use crate::domain::{
+    medicines::service::own,
+    restrictions::{stock_holds::StoredHold, types::HoldReason},
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+};
+use medproof_platform::api::problem::Problem;
+use medproof_rules::body::SiteId;
+use std::collections::BTreeSet;
+
+/// A receipt under a wrong batch number.
+#[derive(Clone, Copy)]
+pub(crate) struct WrongBatch<'a> {
+    pub(crate) wrong: &'a Batch,
+    pub(crate) right: &'a Batch,
+    /// The numbers of the receipt's entries, with its amendments.
+    pub(crate) receipt: &'a BTreeSet<u64>,
+    /// Whether the wrong batch is recalled or held, so that its patients must stay on its list.
+    pub(crate) is_restricted: bool,
+    pub(crate) reason: &'a str,
+}
+
+/// The result of moving a receipt.
+pub(crate) struct MovedReceipt {
+    pub(crate) restated: Vec<Restated>,
+    /// The entries of the wrong batch from the receipt on.
+    pub(crate) since: Vec<JournalEntry>,
+    /// Whether all of those were of the right batch.
+    pub(crate) is_certain: bool,
+}
+
+impl WrongBatch<'_> {
+    pub(crate) fn book(self, journal: &mut JournalWriter<'_>) -> Result<MovedReceipt, Problem> {
+        let Self { wrong, right, .. } = self;
+        let member = journal.booking.member;
+        let size = own::batch_contents(journal.tx, &journal.index, &wrong.key(member))?.size();
+        let mut before = journal.live_entries(wrong)?;
+        let start = before.iter().position(|it| self.receipt.contains(&it.number));
+        let since = before.split_off(start.unwrap_or(before.len()));
+        let is_certain = self.is_only_source(&before, &since, size);
+        let possible = if is_certain { self.is_restricted.then_some(wrong) } else { Some(right) };
+        for entry in &since {
+            let found = Dispensing::of_entry(journal.tx, member, entry)?.filter(|it| it.newest_entry() == entry.number);
+            if let Some((mut dispensing, batch)) = found.zip(possible) {
+                dispensing.possible_lots.insert(batch.lot.as_str().to_owned());
+                dispensing.save(journal.tx)?;
+            }
+        }
+        let restated =
+            if is_certain { self.move_all(journal, &since)? } else { self.move_receipt(journal, &since, size)? };
+        Ok(MovedReceipt { restated, since, is_certain })
+    }
+
+    fn is_only_source(self, before: &[JournalEntry], since: &[JournalEntry], size: u64) -> bool {
+        let earlier: BTreeSet<_> = before.iter().filter_map(|it| it.details.dispensing.as_ref()).collect();
+        let is_other = |it: &&JournalEntry| {
+            it.kind == EntryKind::Receipt && it.details.serial.is_none() && !self.receipt.contains(&it.number)
+        };
+        before.iter().map(|it| it.units_at(size)).sum::<i64>() == 0
+            && since.iter().filter(is_other).map(|it| it.units_at(size)).sum::<i64>() == 0
+            && !since.iter().filter_map(|it| it.details.dispensing.as_ref()).any(|id| earlier.contains(id))
+    }
+
+    fn move_all(self, journal: &mut JournalWriter<'_>, since: &[JournalEntry]) -> Result<Vec<Restated>, Problem> {
+        let first = Correction::root(journal.tx, journal.booking.member, since.first().map_or(0, |it| it.number))?;
+        let mut shortfalls = Vec::new();
+        for site in sites(since) {
+            // Staff who read the box have dispensed it under its right number.
+            let units = signed(journal.stock(self.wrong, site)?.free());
+            shortfalls
+                .extend(take_shortfalls(journal, (self.right, site), first, units)?.into_iter().map(|it| (site, it)));
+            journal.move_counts([self.wrong, self.right], site, first)?;
+        }
+        let restated = journal.restate([self.wrong, self.right], since.to_vec(), None, self.reason)?;
+        for (site, (units, details)) in shortfalls {
+            journal.append(EntryKind::Adjustment, self.right, site, -units, details)?;
+        }
+        Ok(restated)
+    }
+
+    fn move_receipt(
+        self,
+        journal: &mut JournalWriter<'_>,
+        since: &[JournalEntry],
+        size: u64,
+    ) -> Result<Vec<Restated>, Problem> {
+        let mut restated = Vec::new();
+        let has_moved = since.iter().any(|it| it.kind != EntryKind::Receipt || it.details.serial.is_some());
+        for site in sites(since) {
+            let own = || since.iter().filter(|it| it.site == site.0 && self.receipt.contains(&it.number));
+            let units = own().map(|it| it.units_at(size)).sum();
+            let was_held = journal.stock(self.wrong, site)?.held > 0;
+            if let Some(entry) = own().next().filter(|_| units > 0) {
+                restated.push(self.move_units(journal, entry, units)?);
+            }
+            for batch in [self.wrong, self.right].into_iter().filter(|_| has_moved || was_held) {
+                if journal.stock(batch, site)?.units > 0 {
+                    journal.request_recount(batch, site)?;
+                }
+            }
+        }
+        Ok(restated)
+    }
+
+    /// Moves the purchase. An adjustment in both batches makes up for the units that have left, or that a count has sorted.
+    fn move_units(
+        self,
+        journal: &mut JournalWriter<'_>,
+        entry: &JournalEntry,
+        units: i64,
+    ) -> Result<Restated, Problem> {
+        let site = SiteId(entry.site);
+        let original = Correction::root(journal.tx, journal.booking.member, entry.number)?;
+        let is_counted = journal.count_after(self.right, site, original)?.is_some();
+        let moved = if is_counted { 0 } else { units.min(signed(journal.stock(self.wrong, site)?.free())) };
+        let mut removals = take_shortfalls(journal, (self.right, site), original, moved)?;
+        let first = journal.last_number() + 1;
+        let details = EntryDetails { reason: Some(self.reason.to_owned()), ..entry.details.clone() };
+        if moved < units {
+            journal.append(EntryKind::Adjustment, self.wrong, site, units - moved, details.clone())?;
+            removals.push((units - moved, details.clone()));
+        }
+        let cancellation = journal.append(EntryKind::Receipt, self.wrong, site, -units, details)?;
+        let repetition = journal.append(EntryKind::Receipt, self.right, site, units, entry.details.clone())?;
+        for (units, details) in removals {
+            journal.append(EntryKind::Adjustment, self.right, site, -units, details)?;
+        }
+        (first..=journal.last_number()).try_for_each(|number| journal.mark(number, entry, (false, self.reason)))?;
+        Ok(Restated { entry: entry.clone(), cancellation, repetition })
+    }
+
+    /// Puts all stock of one of the two batches on hold, because it may be the other's.
+    pub(crate) fn hold(self, journal: &JournalWriter<'_>, batch: &Batch) -> Result<(), Problem> {
+        let new_hold =
+            || Ok(StoredHold { note: Some(self.reason.to_owned()), ..journal.new_hold(HoldReason::Inspection)? });
+        super::holds::hold_on_hand(journal, batch, &batch.sites(journal.tx, journal.booking.member)?, new_hold)
+    }
+}

@@ -1,0 +1,163 @@
+//! Gives a receipt's goods the batch number that is printed on them.
+
+use super::{restated, scanned};
+use crate::{
+    domain::{
+        medicines::service::{changes, links, own, plausibility::is_distant},
+        prices::costs::RECEIPT_OF_ENTRY,
+        restrictions::{
+            boxes,
+            usability::{Restriction, Usability},
+        },
+        stock::counted::{
+            service::{
+                batch::{Batch, expiry_mismatch},
+                writer::JournalWriter,
+                wrong_batch::WrongBatch,
+            },
+            types::{EntryKind, JournalEntry},
+        },
+    },
+    workflows::{
+        dispensing::service::{batch_correction, counted_correction::require_quality_staff},
+        goods_in::{
+            service::receipts::BY_BATCH,
+            types::{ReceiptAction, ReceiptLine},
+        },
+    },
+};
+use medproof_basics::{caller::Caller, clock::format_day};
+use medproof_core::{
+    hash::Digest,
+    identity::{Day, Lot, ProductCode, ProductCodeScheme},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::{invalid, names, problem::Problem};
+use std::collections::BTreeSet;
+
+/// A checked change of one batch number.
+pub(super) struct BatchChange {
+    pub(super) product: ProductCode,
+    pub(super) wrong: Lot,
+    pub(super) right: Lot,
+    pub(super) expiry: Day,
+}
+
+impl BatchChange {
+    /// Checks a typed number and expiry date. Returns `None` if the line has that number.
+    pub(super) fn new(
+        node: &Node,
+        caller: &Caller,
+        line: &ReceiptLine,
+        (lot, expiry): (&str, Option<&str>),
+    ) -> Result<Option<Self>, Problem> {
+        let view = node.view();
+        let index = LedgerIndex::new(&view);
+        let (product, wrong) = (names::product(&line.product)?, names::lot(&line.lot)?);
+        let typed = names::lot(lot.trim())?;
+        let stated = expiry.map(|text| names::day(text.trim())).transpose()?;
+        let known = batch_correction::known_batch(&index, caller.member, &product, &typed)?;
+        let known_expiry = known.as_ref().map(|(_, day)| *day).filter(|day| *day != own::UNKNOWN_EXPIRY);
+        if let Some((stated, known)) = stated.zip(known_expiry).filter(|(stated, known)| stated != known) {
+            return Err(expiry_mismatch(stated, known));
+        }
+        if wrong.is_same(&typed) {
+            return Ok(None);
+        }
+        if line.action != ReceiptAction::Count && (line.action != ReceiptAction::Record || !has_typed_batch(&product)) {
+            return Err(invalid::value("lot", &line.lot, "invalid.receipt-printed"));
+        }
+        // An expired batch counts too, or a new number would give its goods a new date.
+        if !Usability::new(node, index, caller.member).restrictions(&product, &wrong)?.is_empty() {
+            require_quality_staff(caller, &wrong)?;
+        }
+        if let Some(day) = stated.filter(|day| is_distant(node, *day)) {
+            return Err(invalid::value("expiry", &format_day(day), "invalid.distant-expiry"));
+        }
+        let expiry =
+            known_expiry.or(stated).unwrap_or(Batch::find(&index, &product, &wrong)?.expiry(&index, caller.member)?);
+        Ok(Some(Self { right: known.map_or(typed, |(lot, _)| lot), product, wrong, expiry }))
+    }
+
+    /// Moves the goods of the receipt with this ID and number. The right batch must be on the ledger.
+    pub(super) fn book(
+        &self,
+        (node, caller): (&Node, &Caller),
+        journal: &mut JournalWriter<'_>,
+        (id, number): (Digest, u64),
+        reason: &str,
+    ) -> Result<(), Problem> {
+        let JournalWriter { tx, index, .. } = *journal;
+        let member = caller.member;
+        let wrong = &Batch::find(&index, &self.product, &self.wrong)?;
+        let right = &Batch::find(&index, &self.product, &self.right)?;
+        let usability = Usability::new(node, index, member);
+        let is_restricted = usability.is_restricted(&self.product, &self.wrong)?;
+        if is_restricted {
+            require_quality_staff(caller, &self.wrong)?;
+        }
+        own::pin_expiry(tx, &index, &right.key(member), self.expiry)?;
+        BY_BATCH.insert(tx, &(member, self.product.clone(), self.right.clone(), number), &())?;
+        changes::note(tx, member, &self.product)?;
+        let follow = |pack, is_certain| {
+            batch_correction::follow_receipt(tx, caller, pack, (&self.right, self.expiry), is_certain)
+        };
+        for pack in scanned::packs(journal, number, &(self.product.clone(), self.wrong.clone()))? {
+            follow(pack, has_typed_batch(&self.product))?;
+        }
+        let receipt = &entries_of(journal, id, wrong)?.iter().map(|it| it.number).collect::<BTreeSet<_>>();
+        if receipt.is_empty() {
+            return Ok(());
+        }
+        require_same_packs(journal, wrong, right)?;
+        let reason = &format!("#{number} {} → {} · {reason}", self.wrong.as_str(), self.right.as_str());
+        let mistake = WrongBatch { wrong, right, receipt, is_restricted, reason };
+        let moved = mistake.book(journal)?;
+        for entry in &moved.since {
+            let Some(pack) = restated::box_of(journal, wrong, entry)? else { continue };
+            follow(pack.clone(), moved.is_certain && has_typed_batch(&pack.product))?;
+        }
+        restated::relink(journal, wrong, &moved.restated)?;
+        let codes = links::products(&index, member, &self.product)?;
+        boxes::rename(tx, member, (&codes, &self.wrong), moved.is_certain.then_some(&self.right))?;
+        // A hold is about the goods, whatever their number.
+        if usability.restrictions(&self.product, &self.wrong)?.contains(&Restriction::Hold) {
+            mistake.hold(journal, right)?;
+        }
+        if !moved.is_certain && !usability.restrictions(&self.product, &self.right)?.is_empty() {
+            mistake.hold(journal, wrong)?;
+        }
+        Ok(())
+    }
+}
+
+/// Lists a batch's entries from the receipt `id`, with their amendments.
+pub(super) fn entries_of(journal: &JournalWriter<'_>, id: Digest, batch: &Batch) -> Result<Vec<JournalEntry>, Problem> {
+    let mut found = Vec::new();
+    for entry in journal.live_entries(batch)?.into_iter().filter(|it| it.kind == EntryKind::Receipt) {
+        let receipt = RECEIPT_OF_ENTRY.get(journal.tx, &(journal.booking.member, entry.number))?;
+        found.extend((receipt == Some(id)).then_some(entry));
+    }
+    Ok(found)
+}
+
+/// Refuses a batch with another pack size, or one whose manufacturer has registered its serials.
+fn require_same_packs(journal: &JournalWriter<'_>, wrong: &Batch, right: &Batch) -> Result<(), Problem> {
+    let JournalWriter { tx, index, booking, .. } = *journal;
+    let size = |batch: &Batch| own::batch_contents(tx, &index, &batch.key(booking.member)).map(|it| it.per_pack);
+    if own::batch_recorder(&index, &right.product, &right.lot)?.is_none() && right.has_serials(&index)? {
+        return Err(invalid::parameter("lot").because("invalid.scan-serials"));
+    }
+    match size(wrong)? {
+        booked if booked == size(right)? => Ok(()),
+        Some(booked) if journal.live_entries(right)?.is_empty() => {
+            Ok(own::set_pack_size(tx, &right.key(booking.member), booked)?)
+        }
+        _ => Err(invalid::value("lot", right.lot.as_str(), "invalid.correction-batch")),
+    }
+}
+
+/// Returns true for a trace code, which names no batch.
+fn has_typed_batch(product: &ProductCode) -> bool {
+    product.scheme() == ProductCodeScheme::China
+}

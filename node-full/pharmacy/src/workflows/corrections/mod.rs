@@ -1,0 +1,8 @@
+//! Corrections that reach from a receipt to its stock, its money and its patients.
+
+mod batch;
+pub mod expiry;
+pub mod pack_size;
+pub mod receipt;
+mod restated;
+pub mod scanned;

@@ -1,0 +1,209 @@
+//! Late entries of dispensings. The patient has the medicine, so a failed check raises an alert and refuses nothing.
+
+use super::{Handout, admission::Goods, counted};
+use crate::{
+    domain::{
+        medicines::service::{changes, links},
+        pack_history::HistoryReader,
+        restrictions::{
+            letters::{store, types::LetterStatus},
+            spoiled, stock_holds,
+            usability::{Purpose, Usability},
+        },
+        stock::{
+            counted::{
+                service::{
+                    batch::Batch,
+                    dispensing::{Dispensing, dispense_from_pack},
+                    location, returned_boxes, writer,
+                },
+                types::EntryKind,
+            },
+            inventory::service::{
+                book::{Flow, StockBook},
+                holds::EffectiveState,
+            },
+            late::{LATE_REQUESTS, LateEntry},
+        },
+    },
+    workflows::dispensing::types::DispensingRecord,
+};
+use medproof_basics::{
+    code::Code,
+    db::{Json, Table, Transaction},
+    error::NodeError,
+    identifiers::product_text,
+};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, MemberId, PackId, ProductCode},
+};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::{
+    api::{problem::Problem, warning::Warning},
+    history,
+};
+use medproof_rules::{
+    Rule,
+    body::{Act, SiteId, number},
+};
+use std::num::NonZeroU16;
+use tokio::task::block_in_place;
+
+impl Handout<'_> {
+    /// Stores a late entry's time, and raises an alert for each check that it fails. `objection` is the prescription's.
+    pub(super) fn note_late(
+        &self,
+        tx: &Transaction<'_>,
+        goods: &Goods<'_>,
+        objection: Option<Problem>,
+    ) -> Result<(), NodeError> {
+        let Some(late) = self.late else { return Ok(()) };
+        let key @ (member, _) = (self.call.caller.member, self.call.id);
+        if LATE_REQUESTS.contains(tx, &key)? {
+            return Ok(());
+        }
+        let restriction = goods.lot.as_ref().and_then(|lot| self.require_usable(goods.product, lot, late).err());
+        let mut warnings = vec![Warning::LateEntry];
+        for (problem, warning) in [(restriction, Warning::UnusableStock), (objection, Warning::LatePrescription)] {
+            let Some(problem) = problem else { continue };
+            let staff = (member, self.call.caller.subject.as_str(), self.node.clock().now());
+            late.alert(tx, staff, (goods.product, goods.lot.as_ref()), problem.code())?;
+            warnings.push(warning);
+        }
+        FINDINGS.insert(tx, &key, &warnings)?;
+        LATE_REQUESTS.insert(tx, &key, late)
+    }
+
+    /// Returns the warnings of a late entry that has been booked, and lets closed recalls see its patient.
+    pub(super) fn report_late(&self) -> Result<Vec<Warning>, Problem> {
+        if self.late.is_none() {
+            return Ok(Vec::new());
+        }
+        let member = self.call.caller.member;
+        if let Some(dispensing) = Dispensing::find(&self.node.view(), member, &self.call.id)? {
+            let (_, batch) = dispensing.entry_and_batch(self.node)?;
+            self.node.db().write(member, |tx| changes::note(tx, member, &batch.product))?;
+        }
+        Ok(FINDINGS.get(&self.node.view(), &(member, self.call.id))?.unwrap_or_default())
+    }
+
+    /// Fails if the goods must not be handed out now, or at the entry's real time.
+    pub(super) fn require_usable(&self, product: &ProductCode, lot: &Lot, late: &LateEntry) -> Result<(), Problem> {
+        let member = self.call.caller.member;
+        let view = self.node.view();
+        let index = LedgerIndex::new(&view);
+        let usability = Usability::new(self.node, index, member);
+        usability.require(product, lot, Purpose::HandOut)?;
+        let pack = super::scanned_pack(&index, &self.request.code).ok();
+        pack.as_ref()
+            .map_or_else(|| usability.require_no_recalled_box(product, lot), |it| usability.require_box(it))?;
+        let batch = Batch::find(&index, product, lot)?;
+        let is_held = match pack.map_or(Ok(None), |pack| EffectiveState::of(&index, &pack))? {
+            Some(state) => state.is_quarantined(),
+            None => batch.stock(&view, &index, member, self.location()?)?.held > 0,
+        };
+        let key = batch.key(member);
+        if is_held
+            || stock_holds::was_held(&view, &key, late.time_ms)?
+            || spoiled::has_units(&view, &key, late.time_ms)?
+        {
+            return Err(Problem::new(Code::NodeStockHeld));
+        }
+        if was_recalled(usability, index, (member, &batch), late.time_ms)? {
+            return Err(Problem::new(Code::NodeNoticeRecalled));
+        }
+        Ok(())
+    }
+}
+
+/// Books the late entry of a pack that the ledger would refuse, or whose units a stocktake has written off since.
+/// Returns `None` for any other request.
+pub(super) fn dispense_off_ledger(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
+    handout.late.map_or(Ok(None), |late| block_in_place(|| book(handout, pack, late)))
+}
+
+fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option<DispensingRecord>, Problem> {
+    let Handout { node, records, call, .. } = *handout;
+    let key @ (member, _) = &(call.caller.member, pack.clone());
+    let book = StockBook::open(node, *member)?;
+    let index = book.index();
+    let Some(booked) = book.pack(pack)?.filter(|it| matches!(it.left_by, None | Some(Flow::WrittenOff))) else {
+        return Ok(None);
+    };
+    let usability = Usability::new(node, index, *member);
+    let is_blocked = !booked.is_on_hand()
+        || usability
+            .require(&pack.product, &booked.lot, Purpose::HandOut)
+            .and_then(|()| usability.require_box(pack))
+            .is_err()
+        || EffectiveState::of(&index, pack)?.is_some_and(|state| state.is_quarantined());
+    let amount = handout.amount_from_pack(&index, pack)?.or(NonZeroU16::new(booked.units));
+    let (_, goods) = handout.goods_from_pack(pack, amount)?;
+    let available = written_off_since(&index, pack, late.time_ms)? + if is_blocked { booked.units.into() } else { 0 };
+    let fits = |given: u64| given + goods.units <= available;
+    let given = returned_boxes::dispensed(book.rows(), key, goods.contents, Some(&call.id))?;
+    if !fits(given) {
+        return if is_blocked { Err(Problem::new(Rule::QuantityOver)) } else { Ok(None) };
+    }
+    let batch = Batch::find(&index, &pack.product, &booked.lot)?;
+    handout.link(
+        &counted::link_key(node, *member, &call.id, &batch),
+        &Goods { counted_box: Some(pack), lot: goods.lot.clone(), ..goods },
+    )?;
+    let site = booked.location.ward().map_or_else(|| location::store(node), SiteId);
+    let is_one_unit = HistoryReader::new(&index).read(pack)?.full == 1;
+    writer::commit(node, counted::booking(&call), EntryKind::Dispense, |journal| {
+        let units = if is_one_unit { journal.stock(&batch, site)?.contents.size() } else { goods.units };
+        let given = returned_boxes::dispensed(journal.tx, key, goods.contents, None)?;
+        let units =
+            u16::try_from(units).ok().filter(|_| fits(given)).ok_or_else(|| Problem::new(Rule::QuantityOver))?;
+        returned_boxes::reserve(journal.tx, *member, pack, call.id)?;
+        dispense_from_pack(journal, (&batch, site), units, late)
+    })?;
+    let dispensing = Dispensing::read(&node.view(), *member, &call.id)?;
+    let mut done = counted::response(node, records, &dispensing, counted::update_record(node, records, &dispensing)?)?;
+    done.counted.iter_mut().for_each(|counted| counted.shortfall = 0);
+    done.warnings.extend((is_blocked && booked.is_on_hand()).then_some(Warning::WriteOffNeeded));
+    Ok(Some(done))
+}
+
+fn written_off_since(index: &LedgerIndex<'_>, pack: &PackId, time_ms: u64) -> Result<u64, NodeError> {
+    let mut units = 0;
+    for (at, step) in index.custody(&index.paths().pack(pack))? {
+        if step.entry().kind == number::WRITE_OFF_PARTLY
+            && history::block_time(index, at)?.0 >= time_ms
+            && let Act::WriteOffPartly(fields) = history::act_at(index, at)?
+            && fields.reason == medproof_rules::body::DestroyReason::NotStated
+        {
+            units += u64::from(fields.amount.get());
+        }
+    }
+    Ok(units)
+}
+
+/// Returns true if a letter that has been lifted since covered the batch at `time_ms`.
+fn was_recalled(
+    usability: Usability<'_>,
+    index: LedgerIndex<'_>,
+    (member, batch): (MemberId, &Batch),
+    time_ms: u64,
+) -> Result<bool, Problem> {
+    let codes: Vec<_> = links::products(&index, member, &batch.product)?.iter().map(product_text).collect();
+    let goods = usability.matcher().goods(&batch.product, Some(&batch.lot))?;
+    for letter in store::newest(index.view(), member, None, false) {
+        let letter = letter?;
+        let end_ms = letter.changes.last().filter(|_| letter.status == LetterStatus::Lifted).map_or(0, |it| it.time_ms);
+        for line in letter.lines.iter().filter(|_| (letter.time_ms..end_ms).contains(&time_ms)) {
+            if line.products.iter().any(|it| codes.contains(it))
+                && usability.matcher().best(&goods, &line.scopes())?.is_some()
+            {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// The warnings of each late entry, so that a retry gets the same.
+const FINDINGS: Table<(MemberId, Digest), Json<Vec<Warning>>> = Table::new("late-finding");

@@ -1,0 +1,134 @@
+//! Late entries, and corrections that meet a stocktake.
+
+use super::{
+    HOSPITAL, Staff, batch_code, gtin,
+    months::wait,
+    prescriptions::{DISPENSE, packs, request},
+    region, trace_code, units, warnings,
+};
+use crate::{jobs::unlimited, test_node::TestNode};
+use medproof_basics::{
+    caller::{PurposeOfUse, StaffRole},
+    clock::format_time,
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use serde_json::json;
+
+/// Returns the path that later enters something as of now.
+pub(super) fn as_of_now(node: &TestNode, path: &str) -> String {
+    format!("{path}?late_reason=Outage&happened_at={}", format_time(UnixMillis(node.now_ms())))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_entry_is_checked_as_of_both_dates_and_never_matches() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let product = gtin(1);
+    staff.buy(&product, 10, "10").await;
+    staff.check_prescriptions().await;
+    let patient = staff.patient().await;
+    let line = staff.prescribe(&patient, &product, packs(2)).await;
+    staff.set("/v1/stock/prices", json!({ "product": product, "price": "20" })).await;
+    wait(&node, 1);
+    let [path, receipt] = [DISPENSE, "/v1/goods-in"].map(|it| as_of_now(&node, it));
+    wait(&node, 24);
+    staff.set("/v1/stock/prices", json!({ "product": product, "price": "99" })).await;
+    let one = request(&patient, &product, packs(1));
+    let nurse = node.token_of(MemberId(HOSPITAL), &[StaffRole::Nurse], PurposeOfUse::Treat);
+    assert_eq!(node.call("POST", &path, Some(&nurse), &one.to_string()).await.status, 403);
+    for time in ["2999-01-01T08:00", "2001-01-01T08:00", &format_time(UnixMillis(node.now_ms()))[..10]] {
+        let path = format!("{DISPENSE}?late_reason=Outage&happened_at={time}");
+        assert_eq!(staff.refusal(&path, one.clone()).await, "request.parameter");
+    }
+    let done = staff.post(&path, one.clone()).await;
+    assert_eq!((&done["warnings"], done.get("prescription_check")), (&json!(["late-entry"]), None));
+    let record = staff.get(&format!("/fhir/MedicationDispense/{}", done["record"].as_str().unwrap())).await;
+    assert!(path.contains(&record["whenHandedOver"].as_str().unwrap()[..13]) && record.to_string().contains(&line));
+    let notice = staff.notice(&product, "A1").await;
+    for expected in ["unusable-stock", "late-prescription"] {
+        assert!(warnings(&staff.send(&path, &one).await).contains(expected));
+    }
+    staff
+        .post(
+            &receipt,
+            json!({ "lines": [{ "code": batch_code(&product, "A1"), "quantity": 1 }], "prices": [{ "price": "10" }] }),
+        )
+        .await;
+    assert_eq!(staff.alerts("node.stock.late-entry").await.len(), 4);
+    assert_eq!((staff.amounts().await.as_str(), staff.units(&product, "usable").await), ("0 110 30 0 80 60", 0));
+    wait(&node, 1);
+    let while_recalled = as_of_now(&node, DISPENSE);
+    wait(&node, 1);
+    staff
+        .post(&format!("/v1/recalls/notices/{}/lift", notice["id"].as_str().unwrap()), json!({ "reason": "Mistake" }))
+        .await;
+    assert!(warnings(&staff.send(&while_recalled, &one).await).contains("unusable-stock"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn entering_an_undone_dispensing_again_keeps_the_counted_stock() {
+    for (counted, real) in [(5, 5), (7, 5), (8, 2), (3, 7)] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let product = gtin(1);
+        staff.buy(&product, 10, "10").await;
+        let patient = staff.patient().await;
+        let path = as_of_now(&node, DISPENSE);
+        let given = staff.post(DISPENSE, request(&patient, &product, packs(5))).await;
+        wait(&node, 1);
+        let count =
+            async || staff.post(&staff.count_packs(&product, counted).await, json!({ "reason": "Monthly" })).await;
+        count().await;
+        staff.post("/v1/dispensings/undo", json!({ "dispensing": given["id"] })).await;
+        assert_eq!(staff.tasks().await, ["recount"]);
+        staff.post(&path, request(&patient, &product, packs(real))).await;
+        assert_eq!(staff.balanced_units(&product).await, i64::from(counted) * 10);
+        count().await;
+        assert!(staff.tasks().await.is_empty());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_patient_of_a_pack_that_was_recalled_since_is_recorded_once() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = staff.receive_boxes(1, "Examplol", 2).await;
+    let product = trace_code(1, 0).0;
+    staff.amend(&json!({ "number": 1 }), json!({ "price": "10" })).await;
+    let path = as_of_now(&node, DISPENSE);
+    let paper = async |code| json!({ "patient": staff.patient().await, "code": code });
+    assert_eq!(warnings(&staff.send(&path, &paper(&codes[0]).await).await), "late-entry");
+    staff.notice(&product, "A1").await;
+    assert!(warnings(&staff.send(&path, &paper(&codes[1]).await).await).contains("write-off-needed"));
+    staff.refusal(&path, paper(&codes[1]).await).await;
+    staff.post("/v1/packs/destroy", json!([codes[1]])).await;
+    assert_eq!(staff.affected(&product, "A1").await, [2, 0]);
+    assert_eq!(staff.amounts().await, "0 20 20 0 0 ?");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_difference_in_an_opened_pack_is_booked_once() {
+    for (left, is_approved) in [(9, true), (9, false), (4, true), (4, false)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let code = &staff.receive_boxes(1, "Examplol", 1).await[0];
+        let product = trace_code(1, 0).0;
+        let patient = staff.patient().await;
+        let part = |count| json!({ "patient": patient, "code": code, "quantity": units(count) });
+        let path = as_of_now(&node, DISPENSE);
+        staff.post(DISPENSE, part(1)).await;
+        let given = staff.post(DISPENSE, part(3)).await;
+        staff.post("/v1/stocktakes", json!({})).await;
+        staff.post("/v1/stocktakes/1/count", json!({ "opened": [{ "code": code, "left": left }] })).await;
+        let undo = ("/v1/dispensings/undo", json!({ "dispensing": given["id"], "code": code }));
+        let mut steps = [
+            if left > 6 { undo } else { (path.as_str(), part(2)) },
+            ("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })),
+        ];
+        steps.rotate_left(usize::from(is_approved));
+        for (path, body) in steps {
+            staff.post(path, body).await;
+            assert_eq!(staff.balanced_units(&product).await, left, "{path} {is_approved}");
+        }
+    }
+}
