@@ -160,3 +160,31 @@ test("a dispensing's batch is corrected from the patient's record", async (t) =>
   await page.getByRole("dialog").getByRole("button", { name: "Correct the batch" }).click();
   await row(page, "RIGHT2").waitFor();
 });
+
+test("yesterday's paper is entered late, and follows its receipt to another batch", async (t) => {
+  const gtin = checked("0690123400035");
+  const lines = [{ code: gs1(gtin, "TYPO1"), quantity: 5, medicine: { name_en: "Latol", pack_size: "1 bag" } }];
+  await call("/v1/goods-in", { lines, delivery_note: "DN-35" });
+  const path = `/patients/${await hospital.patient("Example")}`;
+  const page = await open(t, path);
+  const time = new Date(Date.now() - 86_400_000).toISOString().slice(0, 16);
+  await click(page, "Late entry");
+  await fill(page, {
+    "Real time": time,
+    "Reason for the late entry": "Outage",
+    "Code of the box, if it was noted": gtin,
+    Batch: "TYPO1",
+    Quantity: "2",
+  });
+  await page.getByText("Whole packs").click();
+  await checkScreen(page, "late-entry");
+  await click(page, "Save");
+  await click(page, "OK");
+  await goTo(page, "/receive/history");
+  await row(page, "DN-35").getByRole("button", { name: "Correct" }).click();
+  await fill(page, { Batch: "TRUE2", Reason: "Typo" });
+  await click(page, "Save");
+  await row(page, /DN-35.*Corrected/).waitFor();
+  await goTo(page, path);
+  await row(page, new RegExp(`${time.slice(0, 10)}.*TRUE2`)).waitFor();
+});

@@ -1490,7 +1490,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Reverses a goods receipt, or corrects its quantities, costs or supplier */
+        /** Reverses a goods receipt, or corrects its quantities, batches, costs or supplier */
         post: operations["post_goods_in_number_correct"];
         delete?: never;
         options?: never;
@@ -3588,6 +3588,23 @@ export interface paths {
         put?: never;
         /** Marks a medicine as controlled, or removes the mark */
         post: operations["post_stock_controlled"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/convert": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Books a counted batch again under the corrected pack size of its medicine */
+        post: operations["post_stock_convert"];
         delete?: never;
         options?: never;
         head?: never;
@@ -5769,6 +5786,8 @@ export interface components {
              * @description The change.
              */
             change: number;
+            /** @description The kind of a pack with several units, unless it is a box. */
+            container?: components["schemas"]["PackContainer"] | null;
             /**
              * Format: uint16
              * @description The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
@@ -5973,6 +5992,8 @@ export interface components {
             delivery_note: string | null;
             /** @description False if receiving was interrupted. Sending the same delivery again completes it. */
             is_complete: boolean;
+            /** @description The real time of arrival, if it was entered later. */
+            late?: components["schemas"]["LateEntry"] | null;
             /** @description The packs by batch and action. */
             lines: components["schemas"]["ReceiptLine"][];
             /**
@@ -6573,6 +6594,18 @@ export interface components {
              * @default []
              */
             serials?: string[];
+        };
+        /** @description The real time of something that was entered later. */
+        LateEntry: {
+            /** @description The reason for the delay. */
+            reason: string;
+            /** @description The same in the node's time zone, `YYYY-MM-DD HH:MM`. */
+            time: string;
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
         };
         /** @description An element of a leaflet's text. It has the same shape as the verifier's `LeafletNode`. */
         LeafletElement: {
@@ -7255,6 +7288,8 @@ export interface components {
             strength?: string;
         };
         ListedLot: {
+            /** @description Its costs. */
+            costs?: components["schemas"]["ListedPrice"][];
             /** @default null */
             expiry?: string | null;
             lot: string;
@@ -7330,8 +7365,30 @@ export interface components {
             row: number;
             serial: string;
         };
+        /** @description A price in a part of a list. */
+        ListedPrice: {
+            /**
+             * Format: uint64
+             * @description The price in ten-thousandths.
+             */
+            amount: number;
+            /** @description The unit that it is for. Without one, that is a pack. */
+            per?: string | null;
+            /**
+             * Format: uint64
+             * @description The quantity that has this price, in `unit`.
+             */
+            quantity: number;
+            /** Format: uint32 */
+            row: number;
+            unit?: string | null;
+        };
         ListedProduct: {
             info?: components["schemas"]["ListedInfo"] | null;
+            /** @description Its codes in the hospital's own system. */
+            own_codes?: string[];
+            /** @description Its selling prices. */
+            prices?: components["schemas"]["ListedPrice"][];
             product: string;
             /** Format: uint32 */
             row: number;
@@ -7357,6 +7414,11 @@ export interface components {
             /** @description Counts of the lots with a quantity, by outcome. */
             batches: components["schemas"]["Count"];
             /**
+             * @description Whether the goods count as opening stock, or else as purchases.
+             * @default false
+             */
+            is_opening: boolean;
+            /**
              * @description True if the node had to guess whose goods the new medicines are. Ask the user, and pass `goods`.
              * @default false
              */
@@ -7369,6 +7431,12 @@ export interface components {
             outside_products: number;
             /**
              * Format: uint
+             * @description The number of the hospital's own codes that are mapped for prescriptions.
+             * @default 0
+             */
+            own_codes: number;
+            /**
+             * Format: uint
              * @description The number of new medicines that the member registers as their manufacturer.
              * @default 0
              */
@@ -7378,11 +7446,19 @@ export interface components {
              * @description The number of packs that the import will receive or, in a result, has received.
              */
             packs: number;
+            /**
+             * Format: uint
+             * @description The number of new selling prices.
+             * @default 0
+             */
+            prices: number;
             /** @description The first lots with a quantity. */
             rows: components["schemas"]["ListedStockRow"][];
         };
         /** @description The total quantity of one lot in a list. */
         ListedStockRow: {
+            /** @description The cost of one pack. */
+            cost?: string | null;
             /** @description The outcome. `known` means that an earlier import received this quantity. */
             fate: components["schemas"]["Fate"];
             /**
@@ -7392,6 +7468,8 @@ export interface components {
             location: string | null;
             /** @description The lot number. */
             lot: string;
+            /** @description The new selling price of one pack. */
+            price?: string | null;
             /** @description The product's code. */
             product: string;
             /**
@@ -8961,8 +9039,12 @@ export interface components {
              */
             ward?: number | null;
         };
+        /** @description A pack that is no box. */
+        PackContainer: "bottle" | "carton" | "bag";
         /** @description The contents of one pack. */
         PackContents: {
+            /** @description The kind of a pack with several units, unless it is a box. */
+            container?: components["schemas"]["PackContainer"] | null;
             /**
              * Format: uint16
              * @description The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
@@ -8999,6 +9081,15 @@ export interface components {
             amount?: number | null;
             /** @description The scan. */
             code: string;
+        };
+        /** @description A request to give a counted batch the pack size of its medicine. */
+        PackSizeConversion: {
+            /** @description The batch number. */
+            lot: string;
+            /** @description The product's code. */
+            product: string;
+            /** @description The reason. */
+            reason: string;
         };
         /** @description The result of an action on packs and units. */
         PacksDone: {
@@ -9412,6 +9503,8 @@ export interface components {
         };
         /** @description A quantity in a response. */
         Quantity: {
+            /** @description The kind of a pack with several units, unless it is a box. */
+            container?: components["schemas"]["PackContainer"] | null;
             /**
              * Format: uint16
              * @description The number of base units in a pack. Null if the pack size is unknown; the unit is then `pack`.
@@ -9647,7 +9740,7 @@ export interface components {
             returned: number;
         };
         /** @description The reason why goods are only possibly covered. */
-        RecallDoubt: "medicine" | "no-batch" | "similar-batch" | "expiry" | "no-serial";
+        RecallDoubt: "medicine" | "no-batch" | "similar-batch" | "expiry" | "no-serial" | "corrected-batch";
         /** @description A recall letter. The node stores it in this form. */
         RecallLetter: {
             /**
@@ -9764,6 +9857,8 @@ export interface components {
         };
         /** @description The right values of one line of a receipt. */
         ReceiptLineChange: {
+            /** @description The expiry date of a new batch number, `YYYY-MM-DD`. Defaults to the line's. */
+            expiry?: string | null;
             /**
              * Format: uint
              * @description The line's position in the receipt, from 1.
@@ -9774,11 +9869,13 @@ export interface components {
              * @description Its further base units.
              */
             loose_units?: number | null;
+            /** @description The batch number. It applies to all lines of the batch. */
+            lot?: string | null;
             /** @description The cost of one pack. It applies to all lines of the batch. */
             price?: string | null;
             /**
              * Format: uint32
-             * @description The whole packs of a counted line.
+             * @description The whole packs of a counted line. A scanned line can only be set to 0.
              */
             quantity?: number | null;
         };
@@ -10115,7 +10212,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -10617,7 +10714,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */
@@ -11157,6 +11254,11 @@ export interface components {
         };
         /** @description The differences between a period's dispensings and the list that the hospital's system uploaded. */
         TraceCodeComparison: {
+            /**
+             * @description The reading of the list's columns.
+             * @default []
+             */
+            columns: components["schemas"]["ColumnReading"][];
             /** @description The number of findings of each kind. */
             counts: {
                 [key: string]: number;
@@ -14912,6 +15014,10 @@ export interface operations {
             query?: {
                 /** @description A GLN as a number; defaults to the node's site. */
                 site?: string;
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
                 /** @description The member role in which to act. */
                 as?: string;
             };
@@ -15325,6 +15431,10 @@ export interface operations {
     post_goods_in: {
         parameters: {
             query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
                 /** @description The member role in which to act. */
                 as?: string;
             };
@@ -15501,6 +15611,8 @@ export interface operations {
                 supplier?: string;
                 /** @description `outside` receives new medicines as other companies' goods; `own` registers them as the member's. */
                 goods?: string;
+                /** @description `true` books opening stock, and `false` purchases. By default, a list with quantities is opening stock. */
+                opening?: string;
                 /** @description `true` skips rows that cannot be registered. */
                 proceed?: string;
                 /** @description The member role in which to act. */
@@ -15681,6 +15793,8 @@ export interface operations {
                 supplier?: string;
                 /** @description `outside` receives new medicines as other companies' goods; `own` registers them as the member's. */
                 goods?: string;
+                /** @description `true` books opening stock, and `false` purchases. By default, a list with quantities is opening stock. */
+                opening?: string;
                 /** @description `true` returns a question about the columns or dates in the preview, not as an error. */
                 ask?: string;
                 /** @description The maximum number of rows. */
@@ -20821,6 +20935,8 @@ export interface operations {
                 to?: string;
                 /** @description The name of the sheet. */
                 sheet?: string;
+                /** @description Lines of FIELD=COLUMN. Fields: code, split, kind, reversal, quantity, result, uploaded, error-code and ignore. */
+                columns?: string;
             };
             header?: never;
             path?: never;
@@ -21408,6 +21524,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ControlledMedicines"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_convert: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PackSizeConversion"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PackContents"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PackContents"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -33,7 +33,7 @@ export const MONEY = defineMessages({
   missing: ["missing", "未录入"],
   cost: ["Cost per pack", "进价"],
   amount: ["Amount", "金额"],
-  perPack: ["{currency} per pack", "{currency}/盒"],
+  perPack: ["{currency} per pack", "{currency}/包装"],
   invalid: ["Write a price like 12.50, with at most four decimal places", "请按 12.50 的形式填写，最多四位小数"],
 });
 

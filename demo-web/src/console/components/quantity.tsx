@@ -31,7 +31,9 @@ export const isDivisible = ({ per_pack }: Contents): boolean => (per_pack ?? 1) 
 
 /** Returns the word for `count` whole packs. A pack of one bag is a bag. */
 export const packName = (contents: Contents, language: Language, count = 2): string =>
-  isDivisible(contents) ? translate(MESSAGES.packs, language, { count }) : unitName(contents.unit, language, count);
+  isDivisible(contents)
+    ? translate(MESSAGES[contents.container ?? "packs"], language, { count })
+    : unitName(contents.unit, language, count);
 
 /** Converts a typed quantity to base units. */
 export const toBaseUnits = ({ quantity, loose_units }: PacksAndUnits, { per_pack }: Contents): number =>
@@ -111,6 +113,9 @@ export function QuantityInput({
 
 const MESSAGES = defineMessages({
   packs: ["pack|packs", "盒"],
+  bottle: ["pack|packs", "瓶"],
+  carton: ["pack|packs", "箱"],
+  bag: ["pack|packs", "袋"],
   looseUnits: ["{label}, loose units", "{label}（拆零）"],
   noUnit: ["{value} (unit not recorded)", "{value}（未记录单位）"],
 });

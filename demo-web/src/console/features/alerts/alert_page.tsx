@@ -181,7 +181,7 @@ function nextStep({ cause, code, details: { item } }: Alert, t: Translate<keyof 
   if (code === "node.recall-reported")
     return <Link to={`/recalls?tab=${item?.lot ? "reports" : "listed"}`}>{t("showReports")}</Link>;
   if (cause !== "stock" || !item?.product || !item.lot) return null;
-  if (code === "node.stock.unusable-given" || code === "node.stock.serial-refused")
+  if (["node.stock.unusable-given", "node.stock.serial-refused", "node.stock.late-entry"].includes(code))
     return <Link to={`${paths.recall(item.product, item.lot)}?tab=patients`}>{t("showPatients")}</Link>;
   return <Link to={paths.batch(item.product, item.lot)}>{t("showBatch")}</Link>;
 }

@@ -115,6 +115,17 @@ const KINDS: Record<string, Kind> = {
       "库存经无法复核的途径发生变动，或双人复核已被关闭。请双人核对专用账册和实物。",
     ],
   },
+  "node.stock.late-entry": {
+    title: ["A late entry failed a check", "补录未通过核对"],
+    advice: [
+      "It was recorded, because it had already happened. Find it on the stock card, and contact the patient if needed.",
+      "因已实际发生，该记录已保存。请在库存明细账中复核，必要时联系患者。",
+    ],
+  },
+  "node.stock.not-reversed": {
+    title: ["Packs of a reversed receipt are still in stock", "已冲红入库单的药品仍在库"],
+    advice: ["Take back or return the wrong packs one by one.", "请逐盒撤销或退货。"],
+  },
   "node.stock.unusable-given": {
     title: ["A patient got stock that must not be used", "患者使用了已停用的药品"],
     advice: [

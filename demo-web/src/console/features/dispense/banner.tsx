@@ -12,6 +12,7 @@ import { paths } from "../../paths.js";
 import { patientName } from "../patients/api.js";
 import { loadContents, REPORT } from "./api.js";
 import { checkObjection, isPack, type Line } from "./lines.js";
+import { LinkCodeButton } from "./link_code.js";
 import { MESSAGES, OUTBOX_MESSAGES } from "./messages.js";
 import { OUTBOX_PATH, useDesk, useDeskState } from "./provider.js";
 import { useLineWords } from "./wording.js";
@@ -49,6 +50,7 @@ export function Banner({ onReport }: { onReport: (line: Line) => void }): ReactN
     <Flex gap="small" wrap>
       {outcome.state === "queued" && <LinkButton to={OUTBOX_PATH}>{outbox("title")}</LinkButton>}
       <RestButton line={line} />
+      <LinkCodeButton line={line} />
       {mayOverride && <Button onClick={() => desk.override(line.id)}>{t("override")}</Button>}
       {isSuspect && <LinkButton to={paths.item(line.code)}>{t("journey")}</LinkButton>}
       {isSuspect && user.may(REPORT) && (

@@ -186,6 +186,22 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
     "The node could not check whether this box was dispensed elsewhere.",
     "暂时无法核验该追溯码是否已在其他机构发出。",
   ],
+  "late-entry": [
+    "It is recorded with both dates, and counts in today's month.",
+    "已同时记录实际时间和录入时间，计入本月账目。",
+  ],
+  "late-prescription": [
+    "It does not match a prescription, as of then or of today. An alert was raised.",
+    "按发药当时或今天核对，与处方不符，已生成预警。",
+  ],
+  "unusable-stock": [
+    "The batch is or was recalled, on hold or expired. An alert was raised.",
+    "该批次当时或现在处于召回、隔离或过期状态，已生成预警。",
+  ],
+  "write-off-needed": [
+    "This blocked pack is still in stock on the ledger. Write the dispensed units off now; they count as no loss.",
+    "该盒已被停用，账本上仍为在库。请立即将已发出的数量报损出账，这部分不计入损耗。",
+  ],
   "repeated-dispensing": [
     "This patient got the same batch a few minutes ago. Undo this if it was entered twice.",
     "该患者刚领过同批号药品，如属重复录入请撤销。",
@@ -275,8 +291,8 @@ export const REVERSAL_MESSAGES = defineMessages({
   ],
   correct: ["Correct the batch", "更正批号"],
   correctEffect: [
-    "The stock and the patient's record move to the right batch, even if it is recalled. Time, price and prescription stay.",
-    "库存和用药记录将改为正确的批号，已召回的批号也可填写。发药时间、价格和处方不变。",
+    "The stock and the patient's record move to the right batch, even if it is recalled. Time, price and prescription stay. Only quality assurance can move it out of a recalled or held batch.",
+    "库存和用药记录将改为正确的批号，已召回的批号也可填写。发药时间、价格和处方不变。原批号已召回或停用的，须由质量管理人员更正。",
   ],
   correctDone: ["The batch was corrected", "批号已更正"],
   bookedLot: ["Booked as {lot}", "原批号：{lot}"],

@@ -1,6 +1,6 @@
 import { DownloadOutlined, UploadOutlined } from "@ant-design/icons";
 import { keepPreviousData, useMutation, useQuery } from "@tanstack/react-query";
-import { Alert, Button, Card, Flex, Progress, Radio } from "antd";
+import { Alert, Button, Card, Checkbox, Flex, Progress, Radio } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { randomKey } from "../../api/client.js";
@@ -139,6 +139,15 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
             isDisabled={run.isPending}
             onChange={setChoices}
           />
+        )}
+        {!run.isSuccess && data && data.stock.batches.new + (data.stock.outside_products ?? 0) > 0 && (
+          <Checkbox
+            checked={choices.opening ?? data.stock.is_opening === true}
+            disabled={run.isPending}
+            onChange={({ target }) => setChoices({ ...choices, opening: target.checked })}
+          >
+            {t("opening")}
+          </Checkbox>
         )}
         {content}
       </Flex>

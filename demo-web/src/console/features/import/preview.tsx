@@ -19,13 +19,22 @@ const TONES = { new: "info", known: "neutral", refused: "error" } as const;
 
 /** Returns true if importing would register or receive anything. */
 export const hasNews = (preview: Preview): boolean =>
-  KINDS.some((kind) => preview[kind].new > 0) || preview.stock.batches.new > 0;
+  KINDS.some((kind) => preview[kind].new > 0) || preview.stock.batches.new > 0 || hasTerms(preview);
+
+const hasTerms = ({ stock }: Preview): boolean => Boolean(stock.prices) || Boolean(stock.own_codes);
 
 /** The totals, problems and rows of a list that is not imported yet. */
 export function ListPreview({ preview }: { preview: Preview }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const { rows, refused, refused_rows: refusedRows, notes, stock } = preview;
   const quantities = new Map(stock.rows.map((listed) => [listed.row, listed]));
+  // A batch has a further row for each other location.
+  const further = stock.rows
+    .filter(({ row }) => rows.every((other) => other.row !== row))
+    .flatMap(({ row, fate, product, lot }) => {
+      const first = rows.find((other) => other.product === product && other.lot === lot);
+      return first ? { ...first, row, fate } : [];
+    });
   const store = useLocationNames()(null);
   return (
     <Flex vertical gap="middle">
@@ -65,8 +74,11 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
         ]}
       />
       {stock.packs > 0 && <Alert type="info" showIcon title={t("stock", { count: stock.packs })} />}
+      {hasTerms(preview) && (
+        <Alert type="info" showIcon title={t("terms", { prices: stock.prices ?? 0, codes: stock.own_codes ?? 0 })} />
+      )}
       <DataTable
-        rows={rows.map((row, key) => ({ ...row, key }))}
+        rows={[...rows, ...further].toSorted((a, b) => a.row - b.row).map((row, key) => ({ ...row, key }))}
         rowKey={({ key }) => key}
         empty=""
         hasCard={false}
@@ -94,6 +106,13 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
             title: common("location"),
             value: ({ row }) => (quantities.has(row) ? (quantities.get(row)?.location ?? store) : ""),
           },
+          ...(["cost", "price"] as const).map(
+            (field) =>
+              stock.rows.some((listed) => listed[field]) && {
+                title: t(`perPack.${field}`),
+                value: ({ row }: { row: number }) => quantities.get(row)?.[field],
+              },
+          ),
           {
             title: t("fate"),
             value: ({ fate }) => t(fate),

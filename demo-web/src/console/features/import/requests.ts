@@ -32,6 +32,8 @@ export interface Choices {
   dates?: string | undefined;
   /** Whose goods the new medicines are. */
   goods?: "outside" | "own" | undefined;
+  /** Whether the goods are opening stock, or else purchases. */
+  opening?: boolean;
   /** The supplier whose saved choices apply as well. */
   supplier?: string | undefined;
 }
@@ -49,7 +51,7 @@ export const MAX_ROWS = 1_000;
 /** Asks the node what importing `file` would do. */
 export async function loadPreview(
   file: File,
-  { columns, headingRow, dates, supplier, goods }: Choices,
+  { columns, headingRow, dates, supplier, goods, opening }: Choices,
 ): Promise<Preview> {
   const query = new URLSearchParams({
     parts: "true",
@@ -57,14 +59,14 @@ export async function loadPreview(
     most: String(MAX_ROWS),
     columns: columns.join("\n"),
   });
-  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier, goods }))
+  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier, goods, opening }))
     if (value !== undefined) query.set(name, String(value));
   return { ...(await uploadFile<Preview>(`/v1/import/preview?${query}`, file)), goods };
 }
 
 /** Imports a previewed list part by part, and reports the percentage that is done. */
 export async function importList(
-  { parts, refused, goods }: Preview,
+  { parts, refused, goods, stock }: Preview,
   onProgress: (percent: number) => void,
   override?: Override,
 ): Promise<ImportResult> {
@@ -74,7 +76,7 @@ export async function importList(
     onProgress(Math.round((100 * index) / parts.length));
     const answer = await body(
       api.POST("/v1/import", {
-        params: { query: { proceed: "true", ...(goods && { goods }) } },
+        params: { query: { proceed: "true", opening: String(stock.is_opening), ...(goods && { goods }) } },
         headers: overrideHeaders(override),
         body: part,
       }),

@@ -19,6 +19,7 @@ import { translate, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { LeafletButton } from "../leaflets/leaflet_dialog.js";
 import { Subject, useAnnounceChange } from "./action_dialog.js";
+import { Dispensings } from "./dispensings.js";
 import {
   batchStates,
   Facts,
@@ -97,6 +98,7 @@ function Content({ batch }: { batch: Batch }): ReactNode {
       {batch.receipts.length > 0 && <Receipts receipts={batch.receipts} />}
       {user.may("get /v1/recalls/impact") && <Holders batch={batch} />}
       {stock?.some(({ is_serialised: isSerialised }) => isSerialised) && <Packs batch={batch} />}
+      {user.may("post /v1/dispensings/correct") && <CountedDispensings batch={batch} />}
       <History history={batch.history} />
     </>
   );
@@ -112,6 +114,18 @@ function OwnRestrictions({ batch }: { batch: Batch }): ReactNode {
       {state && <Alert type="error" showIcon title={t("restricted", { state })} />}
       {batch.is_reported && <Alert type="warning" showIcon title={t("reported")} description={t("reportedDetail")} />}
     </>
+  );
+}
+
+/** The dispensings without serials. There may be thousands, so they load on request. */
+function CountedDispensings({ batch: { product, lot } }: { batch: Batch }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const [isShown, setShown] = useState(false);
+  if (isShown) return <Dispensings source={{ product, lot }} canCorrect />;
+  return (
+    <div>
+      <Button onClick={() => setShown(true)}>{t("countedDispensings")}</Button>
+    </div>
   );
 }
 

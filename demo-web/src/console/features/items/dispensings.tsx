@@ -1,10 +1,10 @@
-// The organisation's dispensings from one pack.
+// The organisation's dispensings from one pack, or from a batch without serials.
 
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Button } from "antd";
 import { type ReactNode, useState } from "react";
 import { useNavigate } from "react-router";
-import { api, body, type Schema } from "../../api/client.js";
+import type { Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
@@ -13,7 +13,7 @@ import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
-import { outstanding } from "../dispense/api.js";
+import { listDispensings, outstanding, type Source } from "../dispense/api.js";
 import { REVERSAL_MESSAGES } from "../dispense/messages.js";
 import { ReversalDialog } from "../dispense/reversal_dialog.js";
 import { readFhir } from "../patients/api.js";
@@ -30,14 +30,17 @@ async function loadPatientId({ record, record_type: type }: Dispensing): Promise
 }
 
 /** Lists the dispensings. It reads a patient's record only on request, because each read is logged. */
-export function Dispensings({ code }: { code: string }): ReactNode {
+export function Dispensings({ source, canCorrect }: { source: Source; canCorrect: boolean }): ReactNode {
   const [t, common, navigate] = [useMessages(MESSAGES), useMessages(COMMON), useNavigate()];
   const reversal = useMessages(REVERSAL_MESSAGES);
-  const mayReturn = useUser().may("post /v1/dispensings/return");
-  const [returning, setReturning] = useState<string>();
+  const user = useUser();
+  const actions = (["return", "correct"] as const).filter(
+    (kind) => user.may(`post /v1/dispensings/${kind}`) && (kind === "return" || canCorrect),
+  );
+  const [chosen, setChosen] = useState<{ kind: "return" | "correct"; dispensingId: string }>();
   const query = useQuery({
-    queryKey: ["item-dispensings", code],
-    queryFn: () => body(api.GET("/v1/dispensings", { params: { query: { code } } })),
+    queryKey: ["item-dispensings", source],
+    queryFn: () => listDispensings(source),
     gcTime: 0,
   });
   const open = useMutation({
@@ -49,7 +52,7 @@ export function Dispensings({ code }: { code: string }): ReactNode {
     <Section title={t("dispensings")}>
       <ErrorAlert error={open.error} />
       <Loaded query={query}>
-        {({ dispensings: rows }) => (
+        {(rows) => (
           <DataTable
             rows={rows}
             rowKey={({ id }) => id}
@@ -79,27 +82,26 @@ export function Dispensings({ code }: { code: string }): ReactNode {
                     </Button>
                   ),
               },
-              mayReturn && {
+              actions.length > 0 && {
                 title: common("actions"),
                 render: (row) =>
-                  outstanding(row) > 0 && (
-                    <Button type="link" size="small" onClick={() => setReturning(row.id)}>
-                      {reversal("return")}
+                  outstanding(row) > 0 &&
+                  actions.map((kind) => (
+                    <Button
+                      key={kind}
+                      type="link"
+                      size="small"
+                      onClick={() => setChosen({ kind, dispensingId: row.id })}
+                    >
+                      {reversal(kind)}
                     </Button>
-                  ),
+                  )),
               },
             ]}
           />
         )}
       </Loaded>
-      {returning && (
-        <ReversalDialog
-          kind="return"
-          source={{ code }}
-          dispensingId={returning}
-          onClose={() => setReturning(undefined)}
-        />
-      )}
+      {chosen && <ReversalDialog {...chosen} source={source} onClose={() => setChosen(undefined)} />}
     </Section>
   );
 }

@@ -105,7 +105,10 @@ function Content({ visit, found, isScanned }: { visit: string; found: Found; isS
           {item.contents && <Contents contents={item.contents} />}
           {user.may("get /v1/dispensings") &&
             item.history.some(({ kind, member }) => kind.startsWith("dispense") && member?.member === user.member) && (
-              <Dispensings code={found.code} />
+              <Dispensings
+                source={{ code: found.code }}
+                canCorrect={user.roles.includes("qa") && item.batch?.state !== "active"}
+              />
             )}
           <History history={item.history} contents={item.quantity_left} />
         </>

@@ -85,6 +85,7 @@ export const MESSAGES = defineMessages({
   empty: ["This case is empty", "箱内没有药品"],
   firstOnly: ["The first {shown} of {total} items are listed.", "共 {total} 项，仅列出前 {shown} 项。"],
   dispensings: ["Dispensings", "发药记录"],
+  countedDispensings: ["Show dispensings without serials", "查看无追溯码的发药记录"],
   staff: ["Dispensed by", "发药人"],
   returned: ["Returned", "已退回"],
   openPatient: ["Open the patient", "查看患者"],

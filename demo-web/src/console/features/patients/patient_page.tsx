@@ -9,11 +9,13 @@ import { Refusal } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { LATE } from "../../components/late_fields.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import { LateDialog } from "../dispense/late_dialog.js";
 import { READ_PRESCRIPTIONS } from "../prescriptions/api.js";
 import { MESSAGES as PRESCRIPTION_MESSAGES } from "../prescriptions/messages.js";
 import { PatientPrescriptions } from "../prescriptions/patient_prescriptions.js";
@@ -108,11 +110,18 @@ function PatientView({ id }: { id: string }): ReactNode {
   );
 }
 
-const DIALOGS = { edit: EditPatientDialog, invite: InviteDialog, merge: MergeDialog, erase: EraseDialog };
+const DIALOGS = {
+  edit: EditPatientDialog,
+  invite: InviteDialog,
+  merge: MergeDialog,
+  erase: EraseDialog,
+  late: LateDialog,
+};
 
 function Actions({ patient }: { patient: Patient }): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
+  const late = useMessages(LATE);
   const [open, setOpen] = useState<keyof typeof DIALOGS>();
   const Dialog = open && DIALOGS[open];
   const items: MenuProps["items"] = [
@@ -134,6 +143,9 @@ function Actions({ patient }: { patient: Patient }): ReactNode {
             {t("more")}
           </Button>
         </Dropdown>
+      )}
+      {user.may("post /v1/dispensings") && user.roles.includes("pharmacist") && (
+        <Button onClick={() => setOpen("late")}>{late("late")}</Button>
       )}
       {user.may("post /v1/dispensings") && patient.active !== false && (
         <LinkButton type="primary" to={paths.dispense(patient.id)}>

@@ -11,11 +11,13 @@ import { DataTable } from "../../components/data_table.js";
 import { BatchLink, Code, StatusTag } from "../../components/display.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { PrintButton } from "../../components/printout.js";
+import { LATE } from "../../components/late_fields.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import type { Source } from "../dispense/api.js";
+import { LateDialog } from "../dispense/late_dialog.js";
 import { REVERSAL_MESSAGES } from "../dispense/messages.js";
 import { type Reversal, ReversalDialog, useReversals } from "../dispense/reversal_dialog.js";
 import { updateResource } from "./changes.js";
@@ -39,7 +41,9 @@ export function RecordTable({
   const reversalsOf = useReversals();
   const mayReverse = reversalsOf(undefined).length > 0;
   const actionsOf = (record: PatientRecord): (Reversal | "correct")[] => {
-    const mayCorrect = "lot" in (sourceOf(record) ?? {}) && user.may("post /v1/dispensings/correct");
+    const mayCorrect =
+      ("lot" in (sourceOf(record) ?? {}) || (user.roles.includes("qa") && recallMark(record, recalls))) &&
+      user.may("post /v1/dispensings/correct");
     return [...reversalsOf(productOf(record)), ...(mayCorrect ? (["correct"] as const) : [])];
   };
   const [mistake, setMistake] = useState<PatientRecord>();
@@ -119,7 +123,9 @@ export function RecordTable({
           (mayMark || mayReverse) && {
             title: common("actions"),
             render: ({ record, name }) =>
-              wasGiven(record) && (
+              !wasGiven(record) ? (
+                <MistakeActions record={record} onUndo={() => setReversed({ kind: "undo", record, name })} />
+              ) : (
                 <>
                   {sourceOf(record) &&
                     actionsOf(record).map((kind) => (
@@ -152,6 +158,31 @@ export function RecordTable({
           onClose={() => setReversed(undefined)}
         />
       )}
+    </>
+  );
+}
+
+/** Offers to enter a mistaken dispensing again at its own time. A record that was only marked still needs its undo. */
+function MistakeActions({ record, onUndo }: { record: PatientRecord; onUndo: () => void }): ReactNode {
+  const late = useMessages(LATE);
+  const reversal = useMessages(REVERSAL_MESSAGES);
+  const user = useUser();
+  const [isOpen, setOpen] = useState(false);
+  const source = sourceOf(record);
+  const id = (record.subject ?? record.patient)?.reference?.split("/").at(-1);
+  if (!source || !id || record.status !== "entered-in-error" || !user.roles.includes("pharmacist")) return null;
+  const earlier = { ...source, happened_at: timeOf(record).replace(" ", "T") };
+  return (
+    <>
+      {record.note && (
+        <Button type="link" size="small" onClick={onUndo}>
+          {reversal("undo")}
+        </Button>
+      )}
+      <Button type="link" size="small" onClick={() => setOpen(true)}>
+        {late("again")}
+      </Button>
+      {isOpen && <LateDialog patient={{ id }} earlier={earlier} onClose={() => setOpen(false)} />}
     </>
   );
 }

@@ -1,10 +1,11 @@
-import { Alert, Checkbox, Collapse, Form, Input, Select } from "antd";
-import type { ReactNode } from "react";
+import { Alert, Checkbox, Collapse, Form, Input } from "antd";
+import { type ReactNode, useState } from "react";
 import { randomKey } from "../../api/client.js";
 import { objectionsIn } from "../../api/override.js";
-import { medicineName, useMemberNames, useSettings, useWards } from "../../api/queries.js";
-import { ErrorAlert } from "../../components/error_alert.js";
+import { medicineName, useMemberNames, useSettings } from "../../api/queries.js";
+import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { LATE, LateFields, lateQuery, type LateValues } from "../../components/late_fields.js";
 import { OverrideFields, type OverrideValues, toOverride } from "../../components/override_fields.js";
 import { PriceField, typedPrice } from "../../components/price_field.js";
 import { packName, unitName } from "../../components/quantity.js";
@@ -12,13 +13,13 @@ import { COMMON } from "../../i18n/common.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { type Translate, useMessages } from "../../i18n/messages.js";
 import { type Order, useSupplierNames } from "../orders/api.js";
-import { useLocationNames } from "../stock/queries.js";
+import { LocationField } from "../stock/location_field.js";
 import { type Check, type CheckedLine, orderReference, withEffect } from "./check.js";
 import { isCounted, useDraft } from "./draft.js";
 import { MESSAGES } from "./messages.js";
 import type { Submission } from "./submission.js";
 
-interface Values extends OverrideValues {
+interface Values extends OverrideValues, LateValues {
   supplier?: string;
   deliveryNote?: string;
   /** The site number of a ward, or empty for the store. */
@@ -87,7 +88,9 @@ export function ConfirmDialog({
         .map(([product, price]) => ({ product, price: typedPrice(price) }))
         .filter(({ price }) => price),
     };
-    return Promise.resolve(onConfirm({ key: randomKey(), papers, accepted, rejected, despatches, override: seen }));
+    return Promise.resolve(
+      onConfirm({ key: randomKey(), papers, accepted, rejected, despatches, override: seen, late: lateQuery(values) }),
+    );
   };
   const close = (): void => {
     const typed = (["supplier", "deliveryNote", "location"] as const)
@@ -141,6 +144,7 @@ export function ConfirmDialog({
           </Form.Item>
           <LocationField />
           <CostFields accepted={accepted} />
+          <LateChoice />
         </>
       )}
       {(differsFromOrder || lines.some(({ finding }) => finding === "surplus")) && (
@@ -191,20 +195,17 @@ function CostFields({ accepted }: { accepted: CheckedLine[] }): ReactNode {
   );
 }
 
-/** Asks where the goods go, if there is any ward. */
-function LocationField(): ReactNode {
-  const common = useMessages(COMMON);
-  const locationName = useLocationNames();
-  const { data: wards = [], error } = useWards();
-  if (wards.length === 0) return <ErrorAlert error={error} />;
-  const options = [null, ...wards.map(({ site }) => site)].map((site) => ({
-    value: String(site ?? ""),
-    label: locationName(site),
-  }));
+function LateChoice(): ReactNode {
+  const t = useMessages(LATE);
+  const [isLate, setLate] = useState(false);
+  if (!useUser().roles.includes("pharmacist")) return null;
   return (
-    <Form.Item name="location" label={common("location")}>
-      <Select options={options} showSearch={{ optionFilterProp: "label" }} />
-    </Form.Item>
+    <>
+      <Checkbox className="spaced" checked={isLate} onChange={({ target }) => setLate(target.checked)}>
+        {t("arrivedEarlier")}
+      </Checkbox>
+      {isLate && <LateFields />}
+    </>
   );
 }
 

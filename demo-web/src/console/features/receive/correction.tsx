@@ -16,7 +16,7 @@ import { useLocationNames } from "../stock/queries.js";
 
 type Receipt = Schema<"GoodsReceipt">;
 type Line = Schema<"ReceiptLine">;
-type LineValues = Partial<Record<"packs" | "loose" | "price", string>>;
+type LineValues = Partial<Record<"packs" | "loose" | "price" | "lot" | "expiry", string>>;
 
 interface Values {
   reason: string;
@@ -30,7 +30,7 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
   const common = useMessages(COMMON);
   const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
   const [reverse, setReverse] = useState(false);
-  const isCounted = receipt.lines.every(({ action }) => action === "count" || action === "in-stock");
+  const isReversible = receipt.lines.every(({ action }) => action !== "receive");
   const submit = ({ reason, supplier, lines }: Values): Promise<unknown> =>
     api.POST("/v1/goods-in/{number}/correct", {
       params: { path: { number: String(receipt.number) } },
@@ -45,7 +45,7 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
     <FormDialog<Values>
       title={t("title", { number: String(receipt.number) })}
       success={t("saved")}
-      width={640}
+      width={720}
       isLong
       initialValues={{ supplier: receipt.supplier ?? "", lines: receipt.lines.map(valuesOf) }}
       onSubmit={submit}
@@ -53,7 +53,7 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
     >
       <p>{t("hint")}</p>
       <p>
-        {isCounted ? (
+        {isReversible ? (
           <Checkbox checked={reverse} onChange={({ target }) => setReverse(target.checked)}>
             {t("reverse")}
           </Checkbox>
@@ -88,22 +88,21 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
 }
 
 /** Returns one sentence for each change to a receipt, oldest first. */
-export function useCorrectionTexts({ lines, corrections = [] }: Receipt): string[] {
+export function useCorrectionTexts({ lines, corrections = [], late }: Receipt): string[] {
   const t = useMessages(CORRECTION);
   const money = useMessages(MONEY);
   const language = useLanguage();
   const nameOf = useMedicineNames(lines.map(({ product }) => product));
-  const describe = ({ quantity, packs, price }: Line): string =>
-    `${quantity ? quantityText(quantity, language) : packs} × ${price ?? money("missing")}`;
-  return corrections.flatMap(({ time_ms: time, staff, countersigner, reason, supplier, lines: pairs }) => {
-    const changes = pairs.map(
-      (pair) => `${nameOf(pair[0]?.product ?? "")} ${pair[0]?.lot} ${pair.map(describe).join(" → ")}`,
-    );
+  const describe = ({ lot, quantity, packs, price }: Line): string =>
+    `${lot} ${quantity ? quantityText(quantity, language) : packs} × ${price ?? money("missing")}`;
+  const texts = corrections.flatMap(({ time_ms: time, staff, countersigner, reason, supplier, lines: pairs }) => {
+    const changes = pairs.map((pair) => `${nameOf(pair[0]?.product ?? "")} ${pair.map(describe).join(" → ")}`);
     const name = [staff, countersigner].filter(Boolean).join(" / ");
     return [...(supplier ? [supplier.join(" → ")] : []), ...changes].map((change) =>
       printable(t("history", { time: formatTime(time), name, change, reason })),
     );
   });
+  return late ? [printable(t("late", { time: formatTime(late.time_ms), reason: late.reason })), ...texts] : texts;
 }
 
 interface LineProps {
@@ -116,6 +115,8 @@ interface LineProps {
 function LineFields({ index, line, name, currency }: LineProps): ReactNode {
   const t = useMessages(CORRECTION);
   const money = useMessages(MONEY);
+  const common = useMessages(COMMON);
+  const lot = Form.useWatch((values: Values) => values.lines?.[index]?.lot) ?? line.lot;
   const locationName = useLocationNames();
   const label = [name, printable(line.lot), locationName(line.ward)].join(" · ");
   const count = (field: "packs" | "loose"): ReactNode => (
@@ -124,13 +125,20 @@ function LineFields({ index, line, name, currency }: LineProps): ReactNode {
       label={t(field)}
       rules={[{ required: true, transform: typedPrice, pattern: /^\d{1,9}$/, message: t("wholeNumber") }]}
     >
-      <Input inputMode="numeric" autoComplete="off" disabled={line.action !== "count"} />
+      <Input inputMode="numeric" autoComplete="off" disabled={line.action === "receive"} />
     </Form.Item>
   );
   return (
     <div role="group" aria-label={label}>
       <strong>{label}</strong>
       <Flex gap="small">
+        <Form.Item
+          name={["lines", index, "lot"]}
+          label={common("batch")}
+          rules={[{ required: true, whitespace: true }]}
+        >
+          <Input autoComplete="off" disabled={line.action === "receive"} />
+        </Form.Item>
         {count("packs")}
         {line.action === "count" && (line.quantity?.per_pack ?? 1) > 1 && count("loose")}
         <PriceField
@@ -140,11 +148,18 @@ function LineFields({ index, line, name, currency }: LineProps): ReactNode {
           isRequired={Boolean(line.price)}
         />
       </Flex>
+      {lot !== line.lot && (
+        <Form.Item name={["lines", index, "expiry"]} label={common("expiry")} extra={t("batchHint")}>
+          <Input type="date" />
+        </Form.Item>
+      )}
     </div>
   );
 }
 
-const valuesOf = ({ packs, quantity, price }: Line): LineValues => ({
+const valuesOf = ({ lot, expiry, packs, quantity, price }: Line): LineValues => ({
+  lot,
+  expiry: expiry ?? "",
   packs: String(packs),
   loose: String(quantity ? quantity.value - packs * (quantity.per_pack ?? 1) : 0),
   price: price ?? "",
@@ -154,12 +169,14 @@ function changeOf(line: Line, index: number, typed: LineValues): Schema<"Receipt
   const [packs, loose, price] = (["packs", "loose", "price"] as const).map((field) =>
     typed[field] === valuesOf(line)[field] ? "" : typedPrice(typed[field]),
   );
+  const { lot, expiry } = typed;
   const change = {
+    ...(lot && lot !== line.lot && { lot, ...(expiry && { expiry }) }),
     ...(packs && { quantity: Number(packs) }),
     ...(loose && { loose_units: Number(loose) }),
     ...(price && { price }),
   };
-  return packs || loose || price ? [{ line: index + 1, ...change }] : [];
+  return Object.keys(change).length > 0 ? [{ line: index + 1, ...change }] : [];
 }
 
 export const CORRECTION = defineMessages({
@@ -173,9 +190,14 @@ export const CORRECTION = defineMessages({
   ],
   reverse: ["Reverse the whole receipt", "整单冲红"],
   serials: [
-    "To remove a pack with a serial, take it back or return it on its own page.",
-    "逐盒扫码入库的药品如需冲减，请在该盒的页面撤销或退货。",
+    "To remove a pack that a member shipped, return it on its own page.",
+    "成员单位发来的药品如需冲减，请在该盒的页面退货。",
   ],
+  batchHint: [
+    "Check the date on the pack. Stock and patients' records follow the new number.",
+    "请核对包装上的有效期。库存和用药记录将随批号一并更正。",
+  ],
+  late: ["Late entry: the goods arrived on {time}. Reason: {reason}", "补录：实际到货时间 {time}。原因：{reason}"],
   packs: ["Whole packs", "整包装数"],
   loose: ["Loose units", "拆零数"],
   wholeNumber: ["Enter a whole number", "请输入整数"],

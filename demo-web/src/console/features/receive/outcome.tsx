@@ -197,7 +197,7 @@ function Result({
   return (
     <>
       <Alert
-        type={title === "received" && !isOverridden ? "success" : "warning"}
+        type={title === "received" && !isOverridden && !receipt?.late ? "success" : "warning"}
         showIcon
         title={<strong>{t(title)}</strong>}
         description={

@@ -123,9 +123,7 @@ export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
       {!receipt.is_complete && <p>{t("interruptedHint")}</p>}
       <DataTable
         rows={receipt.lines}
-        rowKey={({ product, lot, action, ward, units_per_pack: size }) =>
-          JSON.stringify([product, lot, action, ward, size])
-        }
+        rowKey={(line) => receipt.lines.indexOf(line)}
         empty=""
         hasCard={false}
         hasFilter={false}

@@ -11,6 +11,7 @@ import type { ReportedItem } from "../orders/documents.js";
 import type { CheckedLine } from "./check.js";
 import type { Despatch } from "./despatches.js";
 import { type Draft, toDeliveryLines, useDraft } from "./draft.js";
+import type { LateValues } from "../../components/late_fields.js";
 
 /** A delivery as the user confirmed it, and how far it has got. */
 export interface Submission {
@@ -21,6 +22,7 @@ export interface Submission {
   despatches: Despatch[];
   /** The contracts' objections to this delivery that the user has overridden. */
   override?: Override | undefined;
+  late?: LateValues;
   /** Set once the node has received the delivery. */
   isReceived?: boolean;
   receipt?: Schema<"GoodsReceipt">;
@@ -61,7 +63,7 @@ export function useReceiving(): Receiving {
 
 /** Sends the whole delivery in one request. The node receives the goods, raises the alerts and tells the senders. */
 async function receive(
-  { key, papers, accepted, rejected, despatches, override }: Submission,
+  { key, papers, accepted, rejected, despatches, override, late = {} }: Submission,
   draft: Draft,
 ): Promise<Partial<Submission>> {
   const lines = toDeliveryLines(
@@ -71,7 +73,7 @@ async function receive(
   const refused = rejected.filter(({ finding }) => finding !== "doubtful").map(({ line }) => line.code);
   const delivery = { ...papers, lines, refused, advices: despatches.map(({ advice }) => advice) };
   const pending = api.POST("/v1/goods-in", {
-    params: { header: { "Idempotency-Key": key } },
+    params: { query: late, header: { "Idempotency-Key": key } },
     headers: overrideHeaders(override),
     body: delivery,
   });

@@ -11,9 +11,10 @@ import { FileField } from "../../components/file_field.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
+import { ColumnTable } from "../import/column_table.js";
 import { PeriodPicker, usePeriod } from "../stock/period.js";
 import { useTraceColumns } from "./dispensings.js";
-import { FINDINGS, MESSAGES } from "./messages.js";
+import { FINDINGS, MESSAGES, UPLOAD_FIELDS } from "./messages.js";
 
 type Result = Schema<"TraceCodeComparison">;
 
@@ -23,7 +24,11 @@ export function Comparison(): ReactNode {
   const period = usePeriod();
   const [file, setFile] = useState<File>();
   const compare = useMutation({
-    mutationFn: (list: File) => uploadFile<Result>(`/v1/sales/compare?${new URLSearchParams(period).toString()}`, list),
+    mutationFn: ({ list, choices }: { list: File; choices: string[] }) =>
+      uploadFile<Result>(
+        `/v1/sales/compare?${new URLSearchParams({ ...period, columns: choices.join("\n") }).toString()}`,
+        list,
+      ),
     meta: { skipReload: true },
   });
   return (
@@ -39,15 +44,45 @@ export function Comparison(): ReactNode {
           type="primary"
           disabled={!file}
           loading={compare.isPending}
-          onClick={() => file && compare.mutate(file)}
+          onClick={() =>
+            file && compare.mutate({ list: file, choices: compare.isSuccess ? compare.variables.choices : [] })
+          }
         >
           {t("compare")}
         </Button>
       </Flex>
       <ErrorAlert error={compare.error} />
-      {compare.data && <Findings result={compare.data} />}
+      {compare.isSuccess && (
+        <>
+          <Findings result={compare.data} />
+          <Columns
+            result={compare.data}
+            onChoice={(choice) =>
+              compare.mutate({ ...compare.variables, choices: [...compare.variables.choices, choice] })
+            }
+          />
+        </>
+      )}
     </Flex>
   );
+}
+
+/** Shows how the columns were read. A choice names its heading, because the sheets may differ in their order. */
+function Columns({
+  result: { columns = [] },
+  onChoice,
+}: {
+  result: Result;
+  onChoice: (choice: string) => void;
+}): ReactNode {
+  const fields = useMessages(UPLOAD_FIELDS);
+  const options = (Object.keys(UPLOAD_FIELDS) as (keyof typeof UPLOAD_FIELDS)[]).map((value) => ({
+    value,
+    label: fields(value),
+  }));
+  const choose = ([choice = ""]: string[]): void =>
+    onChoice(choice.replace(/\d+$/, (number) => columns[Number(number) - 1]?.name ?? number));
+  return <ColumnTable columns={columns} options={options} choices={[]} onChange={choose} />;
 }
 
 function Findings({ result }: { result: Result }): ReactNode {

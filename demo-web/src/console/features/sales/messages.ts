@@ -116,3 +116,16 @@ export const FINDINGS = defineMessages<Schema<"TraceCodeFindingKind">>({
   "split-differs": ["Whole and split packs differ", "拆零标志不符"],
   "other-period": ["Dispensed in another period", "非本期发药"],
 });
+
+/** The meanings of a column in the insurer's list. */
+export const UPLOAD_FIELDS = defineMessages({
+  code: ["Trace code", "追溯码"],
+  split: ["Split pack (1 = yes)", "拆零标志（1 为是）"],
+  kind: ["Kind of transaction", "业务类型"],
+  reversal: ["Reversal (1 = yes)", "退药标志（1 为是）"],
+  quantity: ["Quantity (negative = reversal)", "数量（负数为退药）"],
+  result: ["Upload result in words", "上传结果（文字）"],
+  uploaded: ["Upload result (1 = success)", "上传结果（1 为成功）"],
+  "error-code": ["Upload result (0 = success)", "上传结果（0 为成功）"],
+  ignore: ["Not read", "不读取"],
+});

@@ -1,7 +1,7 @@
 // The stock's figures, chart and tasks on the dashboard.
 
 import { useQuery } from "@tanstack/react-query";
-import { Card } from "antd";
+import { Alert, Card } from "antd";
 import type { ChartConfiguration } from "chart.js";
 import dayjs from "dayjs";
 import { type ReactNode, useMemo } from "react";
@@ -9,7 +9,7 @@ import { api, body, type Schema } from "../../api/client.js";
 import { queryClient } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Chart } from "../../components/chart.js";
-import { Figure } from "../../components/display.js";
+import { Figure, LinkButton } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import type { Todo } from "../../feature.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
@@ -49,6 +49,17 @@ export async function loadStockTodos(language: Language): Promise<Todo[]> {
     },
   ];
   return todos.filter((todo) => todo !== false);
+}
+
+/** Leads a pharmacy without stock to the import. */
+export function EmptyStockBanner(): ReactNode {
+  const t = useMessages(MESSAGES);
+  const action = <LinkButton to="/import">{t("importOpening")}</LinkButton>;
+  return (
+    useQuery(linesQuery(useLanguage())).data?.length === 0 && (
+      <Alert type="info" showIcon title={t("noStockYet")} action={action} />
+    )
+  );
 }
 
 /** The number of batches on hand and near their expiry date. */

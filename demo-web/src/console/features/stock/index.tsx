@@ -2,7 +2,7 @@ import "./stock.css";
 import { DatabaseOutlined, SwapOutlined } from "@ant-design/icons";
 import type { User } from "../../auth/user.js";
 import type { Feature } from "../../feature.js";
-import { loadStockTodos, MonthlyCard, StockFigures } from "./dashboard.js";
+import { EmptyStockBanner, loadStockTodos, MonthlyCard, StockFigures } from "./dashboard.js";
 import { MESSAGES } from "./messages.js";
 import { MovePage } from "./movements/move.js";
 import { ReturnPage } from "./movements/return.js";
@@ -49,6 +49,12 @@ export const feature: Feature = {
     },
   ],
   widgets: [
+    {
+      slot: "banner",
+      order: 90,
+      requires: (user) => user.may("post /v1/import") && user.may("post /v1/dispensings"),
+      component: EmptyStockBanner,
+    },
     { slot: "figure", order: 10, requires: seesStock, component: StockFigures },
     { slot: "card", order: 10, requires: seesStock, component: MonthlyCard },
   ],

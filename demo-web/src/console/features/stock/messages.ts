@@ -148,6 +148,11 @@ export const MESSAGES = defineMessages({
   unit: ["Unit", "单位"],
   balanceHint: ["Days are those of the node's time zone.", "按最小单位统计，日期以节点时区为准。"],
   batchesOnHand: ["Batches on hand", "在库批次"],
+  noStockYet: [
+    "There is no stock yet. One spreadsheet brings your medicines, stock and prices.",
+    "暂无库存。可用一张表格导入药品、期初库存和价格。",
+  ],
+  importOpening: ["Import opening stock", "导入期初库存"],
   batchCorrected: ["Batch corrected", "批号更正"],
   similarMedicine: ["Similar to a recalled medicine", "疑似召回药品，待核实"],
 });
@@ -244,6 +249,25 @@ export const TASK_MESSAGES = defineMessages({
   "unconfirmed-mapping.advice": [
     "Change the mapping, or save it again to confirm it.",
     "请修改对照，或重新保存并确认。",
+  ],
+  recount: ["Recount", "待复盘"],
+  "recount.task": ["Count {name}, batch {lot}, again ({location})", "请重新盘点 {name}，批号 {lot}（{location}）"],
+  "recount.advice": [
+    "A correction has left its stock uncertain. Make any late entries first.",
+    "更正后账面数量可能与实物不符。如有单据未录入，请先补录。",
+  ],
+  store: ["store", "库房"],
+  openStocktakes: ["Open stocktakes", "前往盘点"],
+  "pack-size-differs": ["Other pack size", "包装规格不一致"],
+  "pack-size-differs.task": [
+    "{name}, batch {lot}, is booked in packs of {other}",
+    "{name} 批号 {lot} 仍按每包装 {other} 记账",
+  ],
+  "pack-size-differs.advice": ["Convert it if that size was a mistake.", "如原包装规格属录入错误，请换算。"],
+  convert: ["Convert", "换算"],
+  "convert.effect": [
+    "Whole packs stay packs, and loose units stay units. Count the batch afterwards.",
+    "整包装数和拆零发出的数量不变，按新规格重新记账。换算后请重新盘点。",
   ],
   "prescription-validity": ["Validity of prescriptions", "处方有效期"],
   "prescription-validity.task": ["Choose how long a prescription is valid", "请设置处方有效天数"],

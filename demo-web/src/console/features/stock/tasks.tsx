@@ -1,7 +1,7 @@
 // The questions about the stock that wait for a pharmacist.
 
 import { queryOptions, useQuery } from "@tanstack/react-query";
-import { Alert, Button, Flex } from "antd";
+import { Alert, Button, Flex, Form, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
@@ -95,6 +95,7 @@ function describe({ kind, names, product, lot, other }: Task, language: Language
       name: localName(names ?? {}, language),
       code: productCode(product ?? ""),
       lot: lot ?? "",
+      location: other ?? translate(TASK_MESSAGES.store, language),
       other: kind === "duplicate" || kind === "unconfirmed-link" ? productCode(other ?? "") : (other ?? ""),
     }),
   );
@@ -164,14 +165,34 @@ function TaskActions({ task }: { task: Task }): ReactNode {
       return link("post /v1/medicines/give-up", t("giveUp"), `${paths.medicine(product)}?action=give-up`);
     case "unknown-pack-size":
       return link("post /v1/medicines/change", t("enterPackSize"), `${paths.medicine(product)}?action=change`);
+    case "recount":
+      return link("post /v1/stocktakes", t("openStocktakes"), "/stocktakes");
+    case "pack-size-differs":
+      return (
+        user.may("post /v1/stock/convert") && (
+          <Decision
+            answer="convert"
+            send={({ reason }) => api.POST("/v1/stock/convert", { body: { product, lot: task.lot ?? "", reason } })}
+          >
+            <MedicineFacts product={product} />
+            <Form.Item
+              name="reason"
+              label={translate(COMMON.reason, language)}
+              rules={[{ required: true, whitespace: true }]}
+            >
+              <Input autoComplete="off" />
+            </Form.Item>
+          </Decision>
+        )
+      );
     case "overdue-order":
       return link("get /v1/purchase-orders/{order}", t("openOrder"), paths.order(other));
   }
 }
 
 interface DecisionProps {
-  answer: "same" | "different" | "distinct";
-  send: () => Promise<unknown>;
+  answer: "same" | "different" | "distinct" | "convert";
+  send: (values: { reason: string }) => Promise<unknown>;
   children: ReactNode;
 }
 
@@ -225,5 +246,7 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "prescription-validity": "warning",
   "owned-by-mistake": "warning",
   "overdue-order": "warning",
+  recount: "warning",
+  "pack-size-differs": "warning",
   "unknown-pack-size": "info",
 };
