@@ -84,7 +84,7 @@ use jiff::tz::TimeZone;
 pub use kind::FhirResourceType;
 pub use link::PAGE_PARAMETER;
 use link::PagingLinkKey;
-pub use lot::{LotQuery, normalize_lot};
+pub use lot::{LotQuery, POSSIBLE_BATCH, normalize_lot};
 use medproof_basics::{
     caller::Caller,
     code::Code,
@@ -95,8 +95,8 @@ use medproof_basics::{
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
 pub use order::SortOrder;
 pub use prescription::{
-    Course, DatedFill, Fill, FillLimits, MedicationOrder, MedicineCoding, OrderIdentity, PAPER_SYSTEM, Prescription,
-    StaffStop, UNIT_SYSTEM, UnorderedFill,
+    Course, DatedFill, Fill, FillLimits, MedicationOrder, MedicineCoding, OrderIdentity, OrderUpdates, PAPER_SYSTEM,
+    Prescription, StaffStop, UNIT_SYSTEM, UnorderedFill,
 };
 pub use recipient::DispensingRecipient;
 use record_filter::RecordFilter;

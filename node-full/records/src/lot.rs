@@ -263,7 +263,7 @@ impl FhirResource {
 }
 
 /// The URL of the extension with a batch that the patient may have got.
-pub(crate) const POSSIBLE_BATCH: &str = "urn:medproof:possible-batch";
+pub const POSSIBLE_BATCH: &str = "urn:medproof:possible-batch";
 
 /// The kinds of record that say a patient received a medicine.
 const GIVEN: [FhirResourceType; 2] = [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];

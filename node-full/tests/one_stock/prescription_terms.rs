@@ -49,7 +49,7 @@ impl Staff<'_> {
         assert!(self.node.call("PUT", &path, Some(&self.token()), &changed).await.status.is_success());
     }
 
-    fn day(self, offset: i32) -> String {
+    pub(super) fn day(self, offset: i32) -> String {
         format_day(Day(self.node.node.local_day(self.node.node.clock().now()).0.saturating_add_signed(offset)))
     }
 
@@ -504,6 +504,7 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         assert_eq!(staff.answer(&patient, product, 1).await, expected);
     }
     let other = staff.counted(3, tablets("Glipizide")).await;
+    let stronger = staff.counted(7, with(tablets("Examplol"), "strength", "10 mg")).await;
     for (steps, is_match) in [
         ("type stop send", false),
         ("send type stop", false),
@@ -538,6 +539,15 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         ("bare bare-less", false),
         ("P1 fill P10", true),
         ("type send", true),
+        ("old-send replace type", false),
+        ("old-send swap type", false),
+        ("old-send fill 12345", false),
+        ("old-send fill type", true),
+        ("send substitute", false),
+        ("substitute send", false),
+        ("send duplicate cancel-by-put touch", false),
+        ("send cancelled@09 active@08", false),
+        ("send cancelled@09 active@10", true),
         ("earlier fill type", false),
         ("earlier stop send", false),
         ("last-week fill type", true),
@@ -570,6 +580,22 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
                 "send" => {
                     sent_id = staff.order(&patient, sent.clone()).await;
                     id = json!(sent_id);
+                }
+                "old-send" => sent_id = staff.order(&patient, with(sent.clone(), "authoredOn", staff.day(-5))).await,
+                "duplicate" => id = staff.order(&patient, sent.clone()).await.into(),
+                "touch" => staff.amend_order(&sent_id, "active", "active").await,
+                "substitute" => drop(
+                    staff
+                        .post(DISPENSE, with(request(&patient, &stronger, units(1)), "override_reason", "Shortage"))
+                        .await,
+                ),
+                _ if step.contains('@') => {
+                    let (status, hour) = step.split_once('@').unwrap();
+                    let path = format!("/fhir/MedicationRequest/{sent_id}");
+                    let mut order = with(staff.get(&path).await, "status", status);
+                    order["meta"]["lastUpdated"] = format!("{}T{hour}:00:00Z", staff.day(-1)).into();
+                    let headers = [("authorization", &*staff.token())];
+                    assert!(node.call_with("PUT", &path, &headers, &order.to_string()).await.status.is_success());
                 }
                 "bare" => id = staff.order(&patient, bare.clone()).await.into(),
                 "bare-more" => drop(staff.order(&patient, with(bare.clone(), "dispenseRequest", tabs(3))).await),

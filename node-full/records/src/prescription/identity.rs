@@ -33,6 +33,20 @@ pub struct OrderIdentity {
     pub updated: Option<String>,
     /// Whether staff typed it from paper.
     pub is_typed: bool,
+    /// The history of its updates.
+    #[serde(default)]
+    pub updates: OrderUpdates,
+}
+
+/// The facts that tell a new decision from an old message.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+#[non_exhaustive]
+pub struct OrderUpdates {
+    /// Whether an earlier version was not active.
+    pub was_inactive: bool,
+    /// Whether an earlier update had a later `meta.lastUpdated` than this one.
+    pub is_stale: bool,
+    pub(super) newest_ms: Option<i64>,
 }
 
 impl OrderIdentity {
@@ -52,6 +66,7 @@ impl OrderIdentity {
         Self {
             keys,
             has_group,
+            updates: OrderUpdates::default(),
             earlier_codes: BTreeSet::new(),
             identifiers: identifiers.into_iter().collect(),
             replaces: referenced(json, "priorPrescription"),

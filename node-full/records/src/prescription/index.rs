@@ -304,7 +304,7 @@ impl RecordTransaction<'_> {
 impl Row {
     /// Takes the terms of a new version.
     pub(super) fn revise(&mut self, request: &FhirResource, time: UnixMillis) {
-        let MedicationOrder { identity: earlier, codings, .. } =
+        let MedicationOrder { identity: earlier, codings, status, .. } =
             std::mem::replace(&mut self.order, MedicationOrder::new(request));
         self.changed_ms = time.0;
         if !earlier.terms.is_empty() {
@@ -314,8 +314,14 @@ impl Row {
             let codes = earlier.earlier_codes.into_iter().chain(codings.into_iter().map(|it| it.code));
             self.order.identity.earlier_codes =
                 codes.filter(|code| self.order.codings.iter().all(|it| it.code != *code)).collect();
-            // An update carries this node's own `meta`.
-            self.order.identity.updated = None;
+            // An update may carry this node's own `meta`, so its time compares only with other updates.
+            let stated =
+                self.order.identity.updated.take().and_then(|text| text.parse().ok()).map(Timestamp::as_millisecond);
+            self.order.identity.updates = identity::OrderUpdates {
+                was_inactive: earlier.updates.was_inactive || status != "active",
+                is_stale: stated.is_some() && stated < earlier.updates.newest_ms,
+                newest_ms: stated.max(earlier.updates.newest_ms),
+            };
         }
     }
 

@@ -10,7 +10,7 @@ mod staff;
 mod upgrade;
 mod wording;
 
-pub use identity::OrderIdentity;
+pub use identity::{OrderIdentity, OrderUpdates};
 pub use index::{DatedFill, Prescription, StaffStop, UnorderedFill};
 pub use limits::{Course, FillLimits};
 

@@ -36,6 +36,7 @@ pub(super) fn in_force(validity: &Validity<'_>, copies: &[&Prescription]) -> InF
                 found.copies.push(position);
             }
         }
+        found.is_doubtful |= next.order.identity.updates.is_stale && found.copies.contains(&position);
         seen.extend(next.earlier_terms.iter().chain([terms]));
     }
     found
@@ -61,6 +62,11 @@ fn effect(validity: &Validity<'_>, current: &Prescription, next: &Prescription, 
         return Effect::None;
     }
     let is_explicit = new.identity.is_typed || !next.earlier_terms.is_empty();
+    // A duplicate that has always been active may be edited by someone who does not know of the stop.
+    let is_unaware = next.received < current.changed && !new.identity.updates.was_inactive && !new.identity.is_typed;
+    if is_unaware && new.status == "active" && !new.do_not_perform && (old.has_ended() || old.status == "on-hold") {
+        return Effect::Reopen;
+    }
     if is_explicit || new.do_not_perform || is_later(&new.identity.updated, &old.identity.updated) {
         return Effect::Replace;
     }

@@ -177,7 +177,7 @@ impl<'a> Coverage<'a> {
             || (!self.contents(product)?.unit.is_named(word) && is_whole_pack(&self.medicine(product)?.info, word)))
     }
 
-    fn medicine(&self, product: &ProductCode) -> Result<Medicine> {
+    pub(super) fn medicine(&self, product: &ProductCode) -> Result<Medicine> {
         Medicine::read(self.index, self.member, product)
     }
 

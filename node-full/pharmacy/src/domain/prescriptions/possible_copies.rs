@@ -88,7 +88,12 @@ impl Orders<'_> {
                 let (sent, delay_ms) = if line.is_typed() { (other, gap_ms) } else { (line, -gap_ms) };
                 let may_be_redated =
                     !sent.request.earlier_terms.is_empty() && delay_ms > 0 && arrival_ms.abs() < MAX_DATE_GAP_MS;
-                is_near || may_be_redated || (is_stop && is_known && is_current())
+                let is_just_changed = !sent.request.earlier_terms.is_empty()
+                    && sent.request.order.status == "active"
+                    && line.request.changed.0.abs_diff(other.request.changed.0) < MAX_DATE_GAP_MS.unsigned_abs();
+                let is_replaced = || self.all.iter().any(|it| it.is_replaced && it.has(other.request.id));
+                let lasts = numbers.is_some() || is_just_changed || (is_known && (is_stop || is_replaced()));
+                is_near || may_be_redated || (lasts && is_current())
             }
             _ => (is_stop && is_near && is_known) || (is_same_day && line.coverage.has_medicine_of(&other.coverage)),
         }

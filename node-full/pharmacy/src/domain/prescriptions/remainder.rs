@@ -48,6 +48,11 @@ impl Orders<'_> {
             product.is_some_and(|it| line.coverage.covers(&it)) && given.counted.is_none_or(|id| !order.has(id))
         };
         let first = order.copies.iter().map(|copy| copy.request).min_by_key(|it| it.received);
+        for given in first.into_iter().flat_map(|it| &it.unordered_fills) {
+            if self.may_be_substitute(order, line, given)? {
+                return Ok(None);
+            }
+        }
         let given: Vec<_> = first
             .into_iter()
             .flat_map(|it| &it.unordered_fills)
@@ -74,6 +79,22 @@ impl Orders<'_> {
         let recent = line.coverage.sum(given.iter().filter(|it| Some(it.time) >= since).map(|it| &it.fill))?;
         let total = sum(line)?.map(|all| all * uncovered.max(0.0));
         Ok(total.zip(recent).map(|(total, recent)| (total, recent.min(total))))
+    }
+
+    /// Returns true for another product of the line's substance that no open order names, unless staff have filled the line since.
+    fn may_be_substitute(&self, order: &Order<'_>, line: &Line<'_>, given: &UnorderedFill) -> Result<bool> {
+        let Some(product) = given.fill.product.as_deref().and_then(parse_typed_product) else { return Ok(false) };
+        let is_named = |other: &Order<'_>| {
+            other.in_force().any(|it| it.coverage.covers(&product) && self.state(other, it) == LineState::Open)
+        };
+        if line.coverage.covers(&product)
+            || self.all.iter().any(is_named)
+            || order.fills.iter().any(|it| it.time >= given.time)
+        {
+            return Ok(false);
+        }
+        let name = line.coverage.medicine(&product)?.name();
+        Ok(line.coverage.medicines()?.iter().any(|own| own.has_substance_of(&name) == Some(true)))
     }
 
     /// Returns true if the line that a dispensing counts against has been typed again, and now covers it.
