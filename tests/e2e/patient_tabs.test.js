@@ -62,14 +62,19 @@ test("reporting that a pack was not given on its day counts as a No", OPTIONS, a
   await page.locator("#answer .verdict.bad").waitFor();
 });
 
-test("a recall that one window finds reaches the other", OPTIONS, async (context) => {
-  const older = await open(context);
-  const { scan } = node.demo.outcomes.ok;
-  await check(older, scan);
-  await older.locator("#answer .verdict.ok").waitFor();
-  await recall({ ...node, demo: { tokens: { qa: node.demo.tokens.regulator } } }, scan.slice(5, 19), "D0003");
-  const newer = await older.context().newPage();
-  await newer.goto(node.url);
-  await check(newer, scan);
-  await older.locator("#answer .verdict.bad").waitFor();
-});
+for (const [way, sample, lot] of [
+  ["check", "ok", "D0003"],
+  ["search", "recallable", "D0004"],
+]) {
+  test(`a recall that one window finds by a ${way} reaches the other`, OPTIONS, async (context) => {
+    const older = await open(context);
+    const { scan } = node.demo.outcomes[sample] ?? node.demo.recallable;
+    await check(older, scan, "buyer");
+    await older.locator("#answer .verdict.ok").waitFor();
+    await recall({ ...node, demo: { tokens: { qa: node.demo.tokens.regulator } } }, scan.slice(5, 19), lot);
+    const newer = await older.context().newPage();
+    await newer.goto(node.url);
+    await (way === "check" ? check(newer, scan, "buyer") : newer.locator("#way-recalls").click());
+    await older.locator("#answer .verdict.bad").waitFor();
+  });
+}

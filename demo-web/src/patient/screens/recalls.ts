@@ -3,6 +3,7 @@ import { nextStepTile } from "@medproof/verify/ui/answer/next_step.js";
 import { panel } from "@medproof/verify/ui/answer/panel.js";
 import { element } from "@medproof/verify/ui/dom.js";
 import { button, form, textField } from "@medproof/verify/ui/fields.js";
+import { announceRecalls } from "@medproof/verify/ui/tabs.js";
 import type { App, Shown } from "../app.js";
 import { NotStarted } from "../check/check.js";
 
@@ -39,6 +40,7 @@ export function recalls({ text, check }: App): Shown {
     status.textContent = text.checking;
     try {
       const found = await check.searchRecalls({ name: name.input.value, batch: batch.input.value, limit });
+      announceRecalls();
       if (run !== latest) return;
       show(found);
       if (focused === 0) results.scrollIntoView();

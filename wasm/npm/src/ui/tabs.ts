@@ -29,6 +29,9 @@ export function announceWarning(answer: Assessment): void {
   if (answer.item && ["bad", "warn"].includes(answer.tone)) post(WARNINGS, [answer.tone, answer.item.product]);
 }
 
+/** Announces a newer list of recalls, which may be about any product. */
+export const announceRecalls = (): void => post(WARNINGS, ["bad", "*"]);
+
 /** Calls `listener` after a warning about a product that `shown` answers more calmly. */
 export function watchWarnings(shown: () => Assessment[], listener: () => void, signal: AbortSignal): void {
   listen(WARNINGS, ({ data }) => shown().some((answer) => isCalmer(answer, data)) && listener(), signal);
@@ -36,7 +39,7 @@ export function watchWarnings(shown: () => Assessment[], listener: () => void, s
 
 /** Returns true if an answer is about the product of a warning, and may not know of it yet. */
 export const isCalmer = (answer: Assessment, [tone, product]: Warning): boolean =>
-  answer.item?.product === product && answer.tone !== "bad" && answer.tone !== tone;
+  ["*", answer.item?.product].includes(product) && answer.tone !== "bad" && answer.tone !== tone;
 
 function post(name: string, message: Warning | null): void {
   const channel = open(name);
