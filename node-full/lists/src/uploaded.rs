@@ -154,7 +154,20 @@ impl<'a> Layout<'a> {
             let known = FIELDS.iter().find(|(.., names)| !names.is_empty() && is_listed(names, &heading));
             if codes.contains(&index) { UploadField::Code } else { known.map_or(UploadField::Other, |it| it.0) }
         };
-        Self { headings, fields: (0..width).map(|index| (field(index), false)).collect() }
+        let mut layout = Self { headings, fields: (0..width).map(|index| (field(index), false)).collect() };
+        layout.infer(rows, UploadField::Result, |text| FAILURE_WORDS.split(' ').any(|word| text.contains(word)));
+        layout.infer(rows, UploadField::Kind, |text| is_listed(REVERSAL_KINDS, text));
+        layout
+    }
+
+    /// Finds a field without a known heading by a cell that must not be overlooked.
+    fn infer(&mut self, rows: &[RawRow], field: UploadField, is_telling: fn(&str) -> bool) {
+        let data =
+            rows.iter().filter(|row| self.headings.is_none_or(|top| row.number > top.number && row.cells != top.cells));
+        let mut found = data.flat_map(|row| positions(row, |text| is_telling(&text.to_lowercase())));
+        let column = found.find(|at| self.fields.get(*at).is_some_and(|it| it.0 == UploadField::Other));
+        let column = column.filter(|_| self.columns(field).next().is_none());
+        column.and_then(|at| self.fields.get_mut(at)).into_iter().for_each(|it| it.0 = field);
     }
 
     fn names(&self) -> Vec<String> {
@@ -283,4 +296,6 @@ const YES: &str = "1 是 y yes true";
 const SUCCESS: &str =
     "成功 上传成功 上报成功 处理成功 已上传 已上报 正常 有效 是 ok success successful succeeded accepted uploaded";
 const REVERSAL_WORDS: &str = "退 撤销 冲正 冲红 红冲 冲销 return undo revers refund cancel";
+const REVERSAL_KINDS: &str = "退 退药 退货 退费 已退 已退药 已退费 退回 销退 销售退回 销售退货 撤销 已撤销 冲正 冲红 红冲 冲销 return returned undo reversal refund cancelled";
+const FAILURE_WORDS: &str = "失败 未上传 待上传 未上报 未成功 不成功 驳回 failed rejected";
 const TRACE_CODE_DIGITS: usize = 20;

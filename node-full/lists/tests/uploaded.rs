@@ -34,3 +34,14 @@ fn a_chosen_column_counts_and_patients_are_not_echoed() {
     }
     assert!(uploaded_list(file, &ListReadOptions::default(), &["result=结果"]).is_err());
 }
+
+#[test]
+fn failures_and_returns_count_under_any_heading() {
+    let file =
+        "追溯码,方向,回执,药品\n81234560000000000017,销售,上传失败,退热贴\n81234560000000000025,退药,成功,退热贴\n";
+    let list = uploaded_list(file.as_bytes(), &ListReadOptions::default(), &[]).unwrap();
+    assert_eq!(
+        Vec::from_iter(list.codes.iter().map(|it| (it.is_reversal, it.is_accepted))),
+        [(false, false), (true, true)]
+    );
+}

@@ -92,6 +92,7 @@ async fn a_correction_names_mistakes_and_does_not_repeat_a_stocktake() {
     staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
     staff.post(CORRECT, json!({ "code": code, "lot": "B" })).await;
     assert_eq!(balance(staff, "on_hand").await, [30, 20]);
+    assert_eq!(balance(staff, "adjusted").await, [0, 0]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -206,4 +207,82 @@ async fn every_correction_of_a_controlled_medicine_needs_a_second_person() {
     ] {
         assert_eq!(staff.refusal(path, request).await, "request.countersigner-needed", "{path}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_of_a_wrong_link_is_a_task_until_it_has_left_the_right_medicine() {
+    for lot in ["A", "C"] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let code = dispense_as_a(staff, 10).await;
+        staff
+            .receive(json!([{ "code": batch_code(&gtin(2), lot), "quantity": 3, "medicine": tablets("Otherol") }]))
+            .await;
+        for (product, is_same) in [(gtin(1), false), (gtin(2), true)] {
+            staff
+                .post(
+                    "/v1/medicines/link",
+                    json!({ "product": product, "other": trace_code(1, 1).0, "is_same": is_same }),
+                )
+                .await;
+            assert!(staff.tasks().await.contains(&json!("wrong-link")));
+        }
+        staff.post(CORRECT, json!({ "code": code, "lot": lot })).await;
+        assert!(!staff.tasks().await.contains(&json!("wrong-link")));
+        assert_eq!([staff.balanced_units(&gtin(1)).await, staff.balanced_units(&gtin(2)).await], [60, 20]);
+        staff.notice(&gtin(2), lot).await;
+        assert_eq!(staff.progress(&gtin(2), lot).await["patients"]["affected"], 1);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn units_that_came_back_in_a_box_follow_its_batch() {
+    for (steps, on_hand, patients) in [
+        ("correct", 30, 1),
+        ("correct release again", 20, 2),
+        ("release correct again", 20, 2),
+        ("release again correct", 20, 2),
+    ] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let code = dispense_as_a(staff, 10).await;
+        let id = &staff.get(&format!("/v1/dispensings?code={code}")).await["dispensings"][0]["id"];
+        staff.post("/v1/dispensings/return", json!({ "dispensing": id, "code": code })).await;
+        for step in steps.split(' ') {
+            let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+            match step {
+                "correct" => staff.post(CORRECT, json!({ "code": code, "lot": "B" })).await,
+                "release" => {
+                    staff
+                        .post(
+                            &format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()),
+                            json!({ "reason": "Sealed" }),
+                        )
+                        .await
+                }
+                _ => staff.post("/v1/dispensings", json!({ "patient": staff.patient().await, "code": code })).await,
+            };
+        }
+        assert_eq!(balance(staff, "on_hand").await, [30, on_hand], "{steps}");
+        assert_eq!(balance(staff, "dispensed").await, [0, 30 - on_hand], "{steps}");
+        assert_eq!(
+            [staff.affected(&gtin(1), "A").await, staff.affected(&gtin(1), "B").await],
+            [[0, 0], [patients, 0]],
+            "{steps}"
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_stock_follows_a_box_that_cannot_leave_its_recalled_batch() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = dispense_as_a(staff, 10).await;
+    staff.notice(&gtin(1), "A").await;
+    let id = &staff.get(&format!("/v1/dispensings?code={code}")).await["dispensings"][0]["id"];
+    for _ in 0..2 {
+        staff.post("/v1/dispensings/correct", json!({ "dispensing": id, "lot": "B", "reason": "Wrong shelf" })).await;
+        assert_eq!(balance(staff, "on_hand").await, [30, 20]);
+    }
+    assert_eq!([staff.affected(&gtin(1), "A").await, staff.affected(&gtin(1), "B").await], [[0, 1], [1, 0]]);
 }

@@ -116,3 +116,43 @@ async fn a_split_batch_is_converted_to_its_corrected_pack_size() {
         medproof_basics::code::Code::from(medproof_rules::Rule::LotMoved).as_str()
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn mixed_stock_may_be_of_either_batch_until_it_is_counted() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let product = gtin(1);
+    staff.buy(&product, 6, "10").await;
+    let receipt = staff.buy(&product, 5, "10").await;
+    let one_pack = async || request(&staff.patient().await, &product, packs(1));
+    for lot in ["TYPO", "B2"] {
+        staff.post(DISPENSE, one_pack().await).await;
+        staff.amend(&receipt, json!({ "lot": lot })).await;
+    }
+    staff.post(DISPENSE, one_pack().await).await;
+    staff.notice(&product, "B2").await;
+    assert_eq!(staff.refusal(DISPENSE, one_pack().await).await, "node.stock.held");
+    assert_eq!(staff.units(&product, "usable").await, 0);
+    staff.post("/v1/stocktakes", json!({})).await;
+    let counts = ["A1", "B2"].map(|lot| json!({ "product": product, "lot": lot, "quantity": 4 }));
+    staff.post("/v1/stocktakes/1/count", json!({ "batches": counts })).await;
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Sorted" })).await;
+    staff.post(DISPENSE, one_pack().await).await;
+    assert_eq!(staff.affected(&product, "B2").await, [0, 3]);
+    staff.post(&format!("{DISPENSE}?happened_at={}T08:00&late_reason=Paper", staff.day(-1)), one_pack().await).await;
+    assert_eq!(staff.affected(&product, "B2").await, [0, 4]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn tablets_that_happen_to_fill_a_pack_stay_tablets() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let product = gtin(1);
+    let receipt = staff.buy(&product, 10, "20").await;
+    staff.post(DISPENSE, request(&staff.patient().await, &product, units(10))).await;
+    let details = staff.get(&format!("/v1/medicines/details?product={product}")).await["info"].clone();
+    staff.post("/v1/medicines/change", with(with(details, "product", product.as_str()), "pack_size", "20片/瓶")).await;
+    staff.amend(&receipt, json!({ "quantity": 8, "loose_units": 3 })).await;
+    staff.post("/v1/stock/convert", json!({ "product": product, "lot": "A1", "reason": "Typo" })).await;
+    assert_eq!(staff.balanced_units(&product).await, 153);
+}

@@ -10714,7 +10714,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */

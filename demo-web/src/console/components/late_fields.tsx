@@ -30,6 +30,7 @@ export const lateQuery = ({ happened_at: time, late_reason: reason = "" }: LateV
 
 export const LATE = defineMessages({
   late: ["Late entry", "补录"],
+  otherPatient: ["Enter for another patient", "改记其他患者"],
   again: ["Enter again", "重新录入"],
   arrivedEarlier: ["Late entry: the goods arrived earlier", "补录：药品此前已到货"],
   time: ["Real time", "实际发生时间"],

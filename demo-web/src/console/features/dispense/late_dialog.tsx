@@ -10,6 +10,7 @@ import { unitName } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { defineMessages, useMessages } from "../../i18n/messages.js";
+import { loadPatient, patientName } from "../patients/api.js";
 import { dosageOf, usePrescriptions } from "../prescriptions/api.js";
 import { LocationField } from "../stock/location_field.js";
 import { medicineQuery } from "../stock/queries.js";
@@ -42,6 +43,7 @@ export function LateDialog({ patient, earlier, onClose }: LateDialogProps): Reac
   const { modal } = App.useApp();
   const [form] = Form.useForm<Values>();
   const [isShort, setShort] = useState(false);
+  const named = useQuery({ queryKey: ["late-patient", patient.id], queryFn: () => loadPatient(patient.id) }).data;
   const submit = async (values: Values): Promise<void> => {
     const { code = "", product, lot, location, quantity = "", unit = "pack", prescription, allowsShortfall } = values;
     const request = {
@@ -72,6 +74,7 @@ export function LateDialog({ patient, earlier, onClose }: LateDialogProps): Reac
       onScan={(code) => form.setFieldValue("code", code)}
       onClose={onClose}
     >
+      <strong>{named && patientName(named)}</strong>
       <p>{t("hint")}</p>
       <LateFields />
       <GoodsFields />

@@ -1,4 +1,4 @@
-import { Button, Flex, Form, Input } from "antd";
+import { Button, Flex, Form, Input, Modal } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
 import { printable } from "@medproof/verify/ui/printable.js";
@@ -23,6 +23,7 @@ import { type Reversal, ReversalDialog, useReversals } from "../dispense/reversa
 import { updateResource } from "./changes.js";
 import { DispensingLabel } from "./label.js";
 import { MESSAGES } from "./messages.js";
+import { PatientSearch } from "./patient_search.js";
 import { overrideOf, packOf, type PatientRecord, recallMark, timeOf } from "./records.js";
 
 /** A patient's dispensings or vaccinations. */
@@ -167,7 +168,8 @@ function MistakeActions({ record, onUndo }: { record: PatientRecord; onUndo: () 
   const late = useMessages(LATE);
   const reversal = useMessages(REVERSAL_MESSAGES);
   const user = useUser();
-  const [isOpen, setOpen] = useState(false);
+  const [patient, setPatient] = useState<{ id: string } | "other">();
+  const close = (): void => setPatient(undefined);
   const source = sourceOf(record);
   const id = (record.subject ?? record.patient)?.reference?.split("/").at(-1);
   if (!source || !id || record.status !== "entered-in-error" || !user.roles.includes("pharmacist")) return null;
@@ -179,10 +181,19 @@ function MistakeActions({ record, onUndo }: { record: PatientRecord; onUndo: () 
           {reversal("undo")}
         </Button>
       )}
-      <Button type="link" size="small" onClick={() => setOpen(true)}>
+      <Button type="link" size="small" onClick={() => setPatient({ id })}>
         {late("again")}
       </Button>
-      {isOpen && <LateDialog patient={{ id }} earlier={earlier} onClose={() => setOpen(false)} />}
+      <Button type="link" size="small" onClick={() => setPatient("other")}>
+        {late("otherPatient")}
+      </Button>
+      {patient === "other" ? (
+        <Modal open title={late("otherPatient")} footer={null} onCancel={close}>
+          <PatientSearch onSelect={setPatient} />
+        </Modal>
+      ) : (
+        patient && <LateDialog patient={patient} earlier={earlier} onClose={close} />
+      )}
     </>
   );
 }

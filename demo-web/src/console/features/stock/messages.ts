@@ -256,8 +256,15 @@ export const TASK_MESSAGES = defineMessages({
     "A correction has left its stock uncertain. Make any late entries first.",
     "更正后账面数量可能与实物不符。如有单据未录入，请先补录。",
   ],
-  store: ["store", "库房"],
+  store: ["store", "药库"],
   openStocktakes: ["Open stocktakes", "前往盘点"],
+  "wrong-link": ["Wrong link", "关联错误"],
+  "wrong-link.task": ["Box {other} is booked as {name}, batch {lot}", "药盒 {other} 仍记在 {name} 批号 {lot} 名下"],
+  "wrong-link.advice": [
+    "Correct its code's details, link it to the right medicine, and correct the box's batch.",
+    "请更正其编码的药品信息，关联到正确的药品，再更正该盒的批号。",
+  ],
+  openBox: ["Open the box's page", "查看药盒"],
   "pack-size-differs": ["Other pack size", "包装规格不一致"],
   "pack-size-differs.task": [
     "{name}, batch {lot}, is booked in packs of {other}",
@@ -266,8 +273,8 @@ export const TASK_MESSAGES = defineMessages({
   "pack-size-differs.advice": ["Convert it if that size was a mistake.", "如原包装规格属录入错误，请换算。"],
   convert: ["Convert", "换算"],
   "convert.effect": [
-    "Whole packs stay packs, and loose units stay units. Count the batch afterwards.",
-    "整包装数和拆零发出的数量不变，按新规格重新记账。换算后请重新盘点。",
+    "Whole packs stay packs, and loose units stay units. The price of a pack stays, so loose units are valued again. Check the price, and count the batch afterwards.",
+    "整包装数和拆零发出的数量不变，按新规格重新记账。每包装的价格不变，拆零金额随之重算。换算后请核对价格并重新盘点。",
   ],
   "prescription-validity": ["Validity of prescriptions", "处方有效期"],
   "prescription-validity.task": ["Choose how long a prescription is valid", "请设置处方有效天数"],

@@ -165,6 +165,8 @@ function TaskActions({ task }: { task: Task }): ReactNode {
       return link("post /v1/medicines/give-up", t("giveUp"), `${paths.medicine(product)}?action=give-up`);
     case "unknown-pack-size":
       return link("post /v1/medicines/change", t("enterPackSize"), `${paths.medicine(product)}?action=change`);
+    case "wrong-link":
+      return link("post /v1/packs/correct-batch", t("openBox"), paths.item(other));
     case "recount":
       return link("post /v1/stocktakes", t("openStocktakes"), "/stocktakes");
     case "pack-size-differs":
@@ -247,6 +249,7 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "owned-by-mistake": "warning",
   "overdue-order": "warning",
   recount: "warning",
+  "wrong-link": "error",
   "pack-size-differs": "warning",
   "unknown-pack-size": "info",
 };

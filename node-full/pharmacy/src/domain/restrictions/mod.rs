@@ -7,6 +7,7 @@ pub mod holds;
 pub mod letters;
 pub(crate) mod lookalikes;
 pub(crate) mod matching;
+pub(crate) mod mixed;
 pub mod notices;
 pub(crate) mod publication;
 pub mod restricted;

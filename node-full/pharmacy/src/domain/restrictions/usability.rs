@@ -8,6 +8,7 @@ use super::{
     letters::types::LineRule,
     lookalikes,
     matching::{self, Goods, Hit, Matcher},
+    mixed,
     restricted::is_recalled,
     safety_list::orders,
     stock_holds,
@@ -99,7 +100,25 @@ impl<'a> Usability<'a> {
             self.require_admitted()?;
         }
         let applies = |restriction: &Restriction| purpose == Purpose::HandOut || restriction.prevents_receipt();
-        self.restrictions(product, lot)?.into_iter().find(applies).map_or(Ok(()), |first| Err(first.problem()))
+        self.restrictions(product, lot)?.into_iter().find(applies).map_or(Ok(()), |first| Err(first.problem()))?;
+        let other = if purpose == Purpose::HandOut { self.restricted_mix(product, lot)? } else { None };
+        other.map_or(Ok(()), |other| {
+            Err(Restriction::Hold
+                .problem()
+                .because("invalid.mixed-batch")
+                .with("value", other.as_str())
+                .advise("advice.mixed-batch"))
+        })
+    }
+
+    /// Returns a restricted batch that may be among this one's stock.
+    pub(crate) fn restricted_mix(&self, product: &ProductCode, lot: &Lot) -> Result<Option<Lot>> {
+        for other in mixed::others(&self.index, self.member, (product, lot), mixed::UNSORTED)? {
+            if !self.restrictions(product, &other)?.is_empty() {
+                return Ok(Some(other));
+            }
+        }
+        Ok(None)
     }
 
     /// Lists every reason why the batch must not be used.

@@ -3,7 +3,7 @@
 //! Correcting a receipt changes its step and computes the average again. The stock on hand is then worth what it would
 //! have been without the mistake.
 
-use super::holding::{Amount, Holding};
+use super::holding::{Amount, Holding, difference};
 use crate::domain::{money::UnitValue, prices::costs::ReceivedBatch};
 
 pub(super) struct BatchAccount {
@@ -12,6 +12,8 @@ pub(super) struct BatchAccount {
     start: Holding,
     /// The steps since the last purchase into empty stock.
     steps: Vec<Step>,
+    /// The cost at the last surplus or loss among them.
+    adjusted_cost: Option<UnitValue>,
 }
 
 enum Step {
@@ -23,13 +25,14 @@ enum Step {
 
 impl BatchAccount {
     pub(super) const fn new(holding: Holding) -> Self {
-        Self { holding, start: holding, steps: Vec::new() }
+        Self { holding, start: holding, steps: Vec::new(), adjusted_cost: None }
     }
 
     /// Like [`Holding::purchase`].
     pub(super) fn purchase(&mut self, receipt: Option<ReceivedBatch>, goods: Holding) -> (Amount, Amount) {
         if self.holding.units == 0 {
             self.steps.clear();
+            self.adjusted_cost = None;
         }
         self.record(Step::Purchase(receipt, goods));
         self.holding.purchase(goods.units, goods.cost)
@@ -44,14 +47,18 @@ impl BatchAccount {
         self.holding.change(units)
     }
 
-    /// Like [`Self::change`], for a surplus or a loss, or for the reversal of an earlier one.
-    pub(super) fn adjust(&mut self, units: i64, is_reversal: bool) -> Amount {
+    /// Like [`Self::change`], for a surplus or a loss, or for the reversal of an earlier one at its own cost.
+    /// Returns its amount, and the correction of the remaining stock.
+    pub(super) fn adjust(&mut self, units: i64, is_reversal: bool) -> (Amount, Amount) {
         let is_opposite = |step: &&mut Step| matches!(step, Step::Adjustment(it) if it.signum() == -units.signum());
         match is_reversal.then(|| self.steps.iter_mut().rfind(is_opposite)).flatten() {
             Some(Step::Adjustment(earlier)) => *earlier += units,
             _ => self.record(Step::Adjustment(units)),
         }
-        self.holding.change(units)
+        self.adjusted_cost = self.adjusted_cost.filter(|_| is_reversal).or(self.holding.cost);
+        let change = self.holding.change(units);
+        let earlier = self.adjusted_cost.filter(|cost| Some(*cost) != self.holding.cost).map(|cost| cost.times(units));
+        if earlier.is_some() { (earlier, difference(change, earlier)) } else { (change, Some(0)) }
     }
 
     /// Like [`Holding::revalue`].

@@ -55,10 +55,11 @@ pub fn compare_mapped(
     let books = Books::open(node, member, period, None)?;
     let mut sales = dispensings::read(&books, Language::English)?;
     dispensings::add_notes(records, &mut sales, None)?;
-    let (mut packs, mut without_code) = (BTreeMap::<String, Pack<'_>>::new(), 0);
+    let (mut packs, mut without_code) = (BTreeMap::<String, Pack<'_>>::new(), 0_usize);
     for line in sales.into_iter().map(|sale| sale.line) {
         match line.code.clone() {
             Some(code) => packs.entry(code).or_default().add(line),
+            None if line.kind == SaleKind::Undo => without_code = without_code.saturating_sub(1),
             None => without_code += usize::from(line.kind == SaleKind::Dispensing),
         }
     }

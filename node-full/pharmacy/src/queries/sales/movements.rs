@@ -245,7 +245,9 @@ impl<'a> MedicineHistory<'a> {
             post(Posting::Correction(0, change))?;
         } else if adjusted != 0 {
             let is_reversal = matches!(movement.origin, Origin::ReversedAdjustment);
-            post(Posting::Loss(adjusted, batch.account.adjust(adjusted, is_reversal)))?;
+            let (amount, correction) = batch.account.adjust(adjusted, is_reversal);
+            post(Posting::Loss(adjusted, amount))?;
+            post(Posting::Correction(0, correction))?;
         }
         post(Posting::Loss(-written_off, batch.account.change(-written_off)))?;
         post(Posting::Return(-returned, batch.account.change(-returned)))?;

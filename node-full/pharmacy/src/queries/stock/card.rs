@@ -11,7 +11,7 @@ use crate::{
         prices::costs::RECEIPT_OF_ENTRY,
         stock::{
             counted::{
-                service::{batch::signed, journal, restatement::RESTATEMENTS},
+                service::{batch::signed, corrections::Correction, journal, restatement::RESTATEMENTS},
                 types::{EntryKind, JournalEntry},
             },
             inventory::{
@@ -26,12 +26,13 @@ use crate::{
         handovers::{self, Handover},
         types::SaleKind,
     },
+    workflows::dispensing::service::counted_box::BOX_ENTRIES,
 };
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
     coverage::LotKey,
     hash::Digest,
-    identity::{Lot, MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode, Serial},
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -181,7 +182,11 @@ fn entry_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
     }
     let is_correction = kind == EntryKind::Undo && details.reason.is_some();
     if kind == EntryKind::Receipt && details.serial.is_some() {
-        let is_correction = details.reason.as_deref() == Some(BATCH_CORRECTED);
+        let mut is_correction = details.reason.as_deref() == Some(BATCH_CORRECTED);
+        for (_, product) in links::separated(&book.index(), member)?.into_iter().filter(|it| it.0 == row.key.product) {
+            let Some(Ok(serial)) = details.serial.as_deref().map(Serial::new) else { break };
+            is_correction |= unlinked_entry(book, member, PackId { product, serial })? == Some(row.position);
+        }
         return Ok(is_correction.then(|| Origin {
             staff: Some(staff),
             countersigner,
@@ -194,6 +199,15 @@ fn entry_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
         if kind == EntryKind::Receipt { RECEIPT_OF_ENTRY.get(book.rows(), &(member, row.position))? } else { None };
     let papers = with_supplier(book, member, receipt, papers.collect())?;
     Ok(Some(Origin { staff: Some(staff), countersigner, papers, is_correction }))
+}
+
+/// Returns the entry that took a box from counted stock that is now another medicine's. Otherwise that step changes
+/// nothing on the card, and is left out.
+fn unlinked_entry(book: &StockBook, member: MemberId, pack: PackId) -> Result<Option<u64>, Problem> {
+    let codes = links::products(&book.index(), member, &pack.product)?;
+    let Some(number) = BOX_ENTRIES.get(book.rows(), &(member, pack))? else { return Ok(None) };
+    let first = journal::entry(book.rows(), member, Correction::root(book.rows(), member, number)?)?;
+    Ok(codes.iter().all(|code| product_text(code) != first.product).then_some(first.number))
 }
 
 /// Adds the corrected supplier to the papers of a receipt.
@@ -215,7 +229,16 @@ fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
         return Ok(None);
     }
     let papers = match MovementNote::find(book.rows(), member, &body.idempotency)? {
-        Some(MovementNote::Identification) => return Ok(None),
+        Some(MovementNote::Identification) => {
+            let Act::PackRecord(record) = &body.act else { return Ok(None) };
+            let [serial] = record.serials.as_slice() else { return Ok(None) };
+            if unlinked_entry(book, member, PackId { product: record.product.clone(), serial: serial.clone() })?
+                .is_none()
+            {
+                return Ok(None);
+            }
+            vec![serial.as_str().to_owned()]
+        }
         Some(MovementNote::Document(papers)) => papers,
         Some(MovementNote::Receipt(mut papers, id)) => {
             papers.extend(LATE_REQUESTS.get(book.rows(), &(member, Digest(id)))?.map(|late| late.remark()));

@@ -117,7 +117,9 @@ fn describe(
 ) -> Result<StockLineView, Problem> {
     let mut restrictions = Vec::new();
     for (product, lot) in &line.names {
-        restrictions.extend(Usability::new(node, index, member).restrictions(product, lot)?);
+        let usability = Usability::new(node, index, member);
+        restrictions.extend(usability.restrictions(product, lot)?);
+        restrictions.extend(usability.restricted_mix(product, lot)?.map(|_| Restriction::Hold));
     }
     let usable = if restrictions.is_empty() { line.on_hand.saturating_sub(line.held) } else { 0 };
     restrictions.extend((line.held > 0).then_some(Restriction::Hold));

@@ -26,7 +26,7 @@ use crate::{
         },
         trade::service::orders,
     },
-    workflows::lists::import::origin::Importer,
+    workflows::{corrections::scanned, dispensing::service::batch_correction, lists::import::origin::Importer},
 };
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
@@ -118,7 +118,7 @@ impl StockTask {
     }
 }
 
-/// Lists the batches to count again, and those whose pack size has been corrected since.
+/// Lists the batches to count again, those whose pack size has been corrected, and the boxes of a wrong link.
 fn uncertain_stock(book: &StockBook, member: MemberId) -> Result<Vec<StockTask>, Problem> {
     let index = book.index();
     let wards = wards::list(index.view(), member)?;
@@ -132,6 +132,23 @@ fn uncertain_stock(book: &StockBook, member: MemberId) -> Result<Vec<StockTask>,
         let sizes = book.contents(&key)?.per_pack.zip(own::contents(&index, member, &key.product)?.per_pack);
         let booked = sizes.filter(|(booked, stated)| booked != stated).map(|(booked, _)| booked.to_string());
         found.extend(booked.is_some().then_some((TaskKind::PackSizeDiffers, key.product, key.lot, booked)));
+    }
+    for (product, other) in links::separated(&index, member)? {
+        let mut lots = index.lot_numbers_of(&product)?;
+        let others = index.lot_numbers_of(&other)?;
+        lots.retain(|lot| others.iter().any(|it| it.is_same(lot)));
+        for lot in lots {
+            for pack in scanned::of_batch(&index, &product, &lot)? {
+                if batch_correction::is_from_other_medicine(&index, member, &pack)? {
+                    found.insert((
+                        TaskKind::WrongLink,
+                        other.clone(),
+                        lot.clone(),
+                        Some(medproof_lists::printed_code(&pack)),
+                    ));
+                }
+            }
+        }
     }
     let task = |(kind, product, lot, other)| {
         let info = own::info(&index, member, &product)?.unwrap_or_default();

@@ -196,6 +196,8 @@ pub enum TaskKind {
     Recount,
     /// A counted batch has the pack size `other`, which is not its medicine's: `POST /v1/stock/convert`.
     PackSizeDiffers,
+    /// The box `other` left another medicine's counted stock. Link its code again, then `POST /v1/packs/correct-batch`.
+    WrongLink,
 }
 
 /// The moves between a member's locations in a period.

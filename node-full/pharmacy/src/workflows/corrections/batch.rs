@@ -21,7 +21,7 @@ use crate::{
     workflows::{
         dispensing::service::{batch_correction, counted_correction::require_quality_staff},
         goods_in::{
-            service::receipts::BY_BATCH,
+            service::receipts::{BY_BATCH, BY_SAMPLE},
             types::{ReceiptAction, ReceiptLine},
         },
     },
@@ -100,7 +100,7 @@ impl BatchChange {
         BY_BATCH.insert(tx, &(member, self.product.clone(), self.right.clone(), number), &())?;
         changes::note(tx, member, &self.product)?;
         let follow = |pack, is_certain| {
-            batch_correction::follow_receipt(tx, caller, pack, (&self.right, self.expiry), is_certain)
+            batch_correction::follow_receipt(tx, caller, (pack, &self.wrong), (&self.right, self.expiry), is_certain)
         };
         for pack in scanned::packs(journal, number, &(self.product.clone(), self.wrong.clone()))? {
             follow(pack, has_typed_batch(&self.product))?;
@@ -113,9 +113,12 @@ impl BatchChange {
         let reason = &format!("#{number} {} → {} · {reason}", self.wrong.as_str(), self.right.as_str());
         let mistake = WrongBatch { wrong, right, receipt, is_restricted, reason };
         let moved = mistake.book(journal)?;
-        for entry in &moved.since {
-            let Some(pack) = restated::box_of(journal, wrong, entry)? else { continue };
-            follow(pack.clone(), moved.is_certain && has_typed_batch(&pack.product))?;
+        for (entries, is_certain) in [(&moved.since, moved.is_certain), (&moved.earlier, false)] {
+            for entry in entries {
+                let Some(pack) = restated::box_of(journal, wrong, entry)? else { continue };
+                let is_sample = BY_SAMPLE.get(tx, &(member, pack.clone()))? == Some(number);
+                follow(pack.clone(), (is_certain || is_sample) && has_typed_batch(&pack.product))?;
+            }
         }
         restated::relink(journal, wrong, &moved.restated)?;
         let codes = links::products(&index, member, &self.product)?;

@@ -105,8 +105,9 @@ pub async fn correct(
     }
     block_in_place(|| commit(node, caller, &found, (new, &batches), reason))?;
     let follow_up = async {
-        let is_recorded = block_in_place(|| counted::catch_up(node, records)).is_ok();
-        let is_moved = job::resume_all(node.db(), &BatchCorrection::new(submitter, records)).await;
+        let catch_up = || block_in_place(|| counted::catch_up(node, records)).is_ok();
+        let is_recorded = catch_up();
+        let is_moved = job::resume_all(node.db(), &BatchCorrection::new(submitter, records)).await && catch_up();
         enforcement::enforce_now(submitter, caller.member).await;
         job::resume_all(node.db(), &LineReversal(submitter)).await && is_recorded && is_moved
     };

@@ -56,10 +56,19 @@ pub(super) fn packs(
     (product, lot): &(ProductCode, Lot),
 ) -> Result<Vec<PackId>, Problem> {
     let mut packs = Vec::new();
-    journal.index.each_pack(product, std::slice::from_ref(lot), |path, leaf| {
-        if let Some(ItemId::Pack(pack)) = journal.index.item(path)?.map(|row| row.name)
+    for pack in of_batch(&journal.index, product, lot)? {
+        let receipt = BY_PACK.get(journal.tx, &(journal.booking.member, pack.clone()))?;
+        packs.extend((receipt == Some(number)).then_some(pack));
+    }
+    Ok(packs)
+}
+
+/// Lists the packs of a batch that have not been taken back.
+pub(crate) fn of_batch(index: &LedgerIndex<'_>, product: &ProductCode, lot: &Lot) -> Result<Vec<PackId>, Problem> {
+    let mut packs = Vec::new();
+    index.each_pack(product, std::slice::from_ref(lot), |path, leaf| {
+        if let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
             && !leaf.is_taken_back()
-            && BY_PACK.get(journal.tx, &(journal.booking.member, pack.clone()))? == Some(number)
         {
             packs.push(pack);
         }

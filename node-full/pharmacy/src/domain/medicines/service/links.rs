@@ -162,6 +162,11 @@ pub(crate) fn is_decided(
         || DISTINCT.contains(index.view(), &(member, one.clone(), other.clone()))?)
 }
 
+/// Lists the pairs of codes that the member has declared different medicines, in both orders.
+pub(crate) fn separated(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<(ProductCode, ProductCode)>> {
+    DISTINCT.under(index.view(), &member).keys().map(|key| key.map(|(_, one, other)| (one, other))).collect()
+}
+
 /// Takes back the decision that two codes are different medicines.
 pub(crate) fn reopen(tx: &Transaction<'_>, member: MemberId, one: &ProductCode, other: &ProductCode) -> Result {
     DISTINCT.remove(tx, &(member, one.clone(), other.clone()))?;

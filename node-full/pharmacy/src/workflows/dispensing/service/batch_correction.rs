@@ -6,25 +6,24 @@
 //!
 //! A pack can move into a recalled batch, but never out of a restricted one.
 
-use super::{counted_box::BOX_ENTRIES, scanned_pack, sync};
+use super::{counted, counted_box::BOX_ENTRIES, scanned_pack, sync};
 use crate::{
     domain::{
         controlled,
         medicines::service::{changes, links, own},
-        restrictions::{
-            enforcement, notices,
-            usability::{Purpose, Usability},
-        },
+        restrictions::{enforcement, notices, usability::Usability},
         scanned,
         stock::{
             counted::{
                 service::{
                     batch::{Batch, expiry_mismatch, signed},
+                    box_contents,
+                    corrections::Correction,
                     journal::{self, BATCH_ENTRIES},
                     scan,
                     writer::{self, Booking, JournalWriter},
                 },
-                types::{EntryDetails, EntryKind, JournalEntry},
+                types::{EntryKind, JournalEntry},
             },
             notes::BATCH_CORRECTED,
         },
@@ -84,21 +83,30 @@ pub struct Intent {
     /// Set if the pack's receipt was corrected: whether the pack is certainly of the right batch.
     #[serde(default)]
     is_certain: Option<bool>,
+    /// The batch that the pack leaves.
+    #[serde(default)]
+    wrong: Option<String>,
 }
 
 /// Stores the job for a pack whose receipt is corrected. Its patients' records follow even if the pack cannot.
 pub(crate) fn follow_receipt(
     tx: &Transaction<'_>,
     caller: &Caller,
-    pack: PackId,
+    (pack, wrong): (PackId, &Lot),
     (lot, expiry): (&Lot, Day),
     is_certain: bool,
 ) -> Result<(), Problem> {
     let call = actor::ensure_request_id(MemberRequest { caller, role: None, id: Digest::ZERO })?;
     RequestActor::insert(tx, &call, false)?;
     let Caller { subject, staff, .. } = caller.clone();
-    let intent =
-        Intent { lot: lot.as_str().to_owned(), expiry: expiry.0, subject, staff, is_certain: Some(is_certain) };
+    let intent = Intent {
+        lot: lot.as_str().to_owned(),
+        expiry: expiry.0,
+        subject,
+        staff,
+        is_certain: Some(is_certain),
+        wrong: Some(wrong.as_str().to_owned()),
+    };
     Ok(BatchCorrection::PENDING.insert(tx, &(caller.member, pack, call.id), &intent)?)
 }
 
@@ -125,6 +133,7 @@ pub async fn correct(
     let Some((_, receipt)) = call.sent_before(node)? else {
         return Err(job.refusal.into_inner().unwrap_or_else(|| Problem::new(Code::NodeBusy).retry_after_s(1)));
     };
+    block_in_place(|| counted::catch_up(node, records))?;
     enforcement::enforce_now(submitter, member).await;
     Ok(recorded(&receipt))
 }
@@ -134,8 +143,9 @@ pub(crate) fn check(node: &Node, call: &MemberRequest<'_>, pack: &PackId) -> Res
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let lot = index.lot_of(pack)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?.lot;
-    let usable = Usability::new(node, index, call.caller.member).require(&pack.product, &lot, Purpose::HandOut);
-    usable.map_err(|problem| problem.advise("advice.restricted-batch"))?;
+    if let Some(first) = Usability::new(node, index, call.caller.member).restrictions(&pack.product, &lot)?.first() {
+        return Err(first.problem().advise("advice.restricted-batch"));
+    }
     call.check(node, act(&index, pack, &lot)?)?;
     Ok(lot)
 }
@@ -152,7 +162,8 @@ fn plan(
     if scanned::read(&index, &request.code)?.1.lot.is_some_and(|printed| !printed.is_same(&typed)) {
         return Err(invalid::parameter("lot").because("invalid.scan-and-lot"));
     }
-    if check(node, call, pack)?.is_same(&typed) {
+    let wrong = check(node, call, pack)?;
+    if wrong.is_same(&typed) && !is_from_other_medicine(&index, call.caller.member, pack)? {
         return Err(invalid::value("lot", typed.as_str(), "invalid.same-batch"));
     }
     let typed_expiry = request.expiry.as_deref().map(names::day).transpose()?;
@@ -166,7 +177,27 @@ fn plan(
     };
     controlled::require_countersigner_for(&index, call.caller.member, [(&pack.product, Some(&lot), None)])?;
     let Caller { subject, staff, .. } = call.caller.clone();
-    Ok(Intent { lot: lot.as_str().to_owned(), expiry: expiry.0, subject, staff, is_certain: None })
+    Ok(Intent {
+        lot: lot.as_str().to_owned(),
+        expiry: expiry.0,
+        subject,
+        staff,
+        is_certain: None,
+        wrong: Some(wrong.as_str().to_owned()),
+    })
+}
+
+/// Returns true if a scanned box still has the batch of the counted stock it left, although their codes are no longer linked.
+pub(crate) fn is_from_other_medicine(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    pack: &PackId,
+) -> Result<bool, Problem> {
+    let Some(number) = BOX_ENTRIES.get(index.view(), &(member, pack.clone()))? else { return Ok(false) };
+    let taken = journal::entry(index.view(), member, number)?;
+    let lot = names::lot(&taken.lot)?;
+    Ok(index.lot_of(pack)?.is_some_and(|it| it.lot.is_same(&lot))
+        && !links::products(index, member, &pack.product)?.contains(&names::product(&taken.product)?))
 }
 
 /// Finds a batch's spelling and expiry date under any code of the medicine.
@@ -257,13 +288,17 @@ impl Job for BatchCorrection<'_> {
         result: Self::Output,
     ) -> Result<(), Problem> {
         match result {
-            Ok(Intent { is_certain: Some(_), .. }) => changes::note(tx, *member, &pack.product)?,
             Ok(intent) => {
                 changes::note(tx, *member, &pack.product)?;
                 let booking = Booking { member: *member, staff: &intent.subject, request: *id };
                 let lot = names::lot(&intent.lot)?;
                 writer::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
-                    rebook(journal, pack, &lot)
+                    if !journal.index.lot_of(pack)?.is_some_and(|it| it.lot.is_same(&lot)) {
+                        return Ok(());
+                    }
+                    rebook(journal, pack, &lot)?;
+                    let Some(wrong) = &intent.wrong else { return Ok(()) };
+                    box_contents::follow(self.submitter.node, journal, pack, &names::lot(wrong)?)
                 })?;
             }
             Err(refusal) => {
@@ -281,27 +316,31 @@ impl Job for BatchCorrection<'_> {
 
 /// Gives a counted box back to the wrong batch, and takes it from the right one.
 ///
-/// Does nothing if the right batch has no such box on the books, or if a stocktake has already found the difference.
-fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) -> Result<(), Problem> {
+/// Asks for a count instead if the right batch has no such box on the books, or if an adjustment may have booked it.
+pub(super) fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) -> Result<(), Problem> {
     let member = journal.booking.member;
     let key = (member, pack.clone());
     let Some(number) = BOX_ENTRIES.get(journal.tx, &key)? else { return Ok(()) };
     let taken = journal::entry(journal.tx, member, number)?;
     let site = SiteId(taken.site);
     let wrong = Batch::find(&journal.index, &names::product(&taken.product)?, &names::lot(&taken.lot)?)?;
-    for right in scan::in_stock(&journal.index, member, &pack.product, Some(lot))? {
-        let stock = journal.stock(&right, site)?;
-        if stock.free() < stock.contents.size()
-            || is_adjusted_since(journal, &wrong, &taken)?
-            || is_adjusted_since(journal, &right, &taken)?
-        {
-            continue;
+    if wrong.lot.is_same(lot) && links::products(&journal.index, member, &pack.product)?.contains(&wrong.product) {
+        return Ok(());
+    }
+    let root = Correction::root(journal.tx, member, number)?;
+    let is_counted = |batch: &Batch| journal.count_after(batch, site, root).map(|count| count.is_some());
+    for right in &scan::in_stock(&journal.index, member, &pack.product, Some(lot))? {
+        let stock = journal.stock(right, site)?;
+        let has_box = stock.free() >= stock.contents.size() && !is_adjusted_since(journal, right, &taken)?;
+        if (has_box || is_counted(right)?) && (is_counted(&wrong)? || !is_adjusted_since(journal, &wrong, &taken)?) {
+            let returned = signed(journal.stock(&wrong, site)?.contents.size());
+            journal.amend((&wrong, site), &taken, returned, BATCH_CORRECTED)?;
+            let number = journal.amend((right, site), &taken, -signed(stock.contents.size()), BATCH_CORRECTED)?;
+            return Ok(BOX_ENTRIES.insert(journal.tx, &key, &number)?);
         }
-        let details = EntryDetails { reason: Some(BATCH_CORRECTED.to_owned()), ..taken.details.clone() };
-        let returned = signed(journal.stock(&wrong, site)?.contents.size());
-        journal.append(EntryKind::Receipt, &wrong, site, returned, details.clone())?;
-        let number = journal.append(EntryKind::Receipt, &right, site, -signed(stock.contents.size()), details)?;
-        return Ok(BOX_ENTRIES.insert(journal.tx, &key, &number)?);
+    }
+    if !is_counted(&wrong)? {
+        journal.request_recount(&wrong, site)?;
     }
     Ok(())
 }

@@ -103,7 +103,7 @@ pub(crate) fn require_quality_staff(caller: &Caller, lot: &Lot) -> Result<(), Pr
     Err(invalid::value("lot", lot.as_str(), "invalid.correction-restricted"))
 }
 
-/// Corrects only the records of a pack that cannot leave its restricted batch on the ledger.
+/// Corrects the records and the counted stock of a pack that cannot leave its restricted batch on the ledger.
 fn correct_pack(
     node: &Node,
     records: &PatientRecordStore,
@@ -127,6 +127,10 @@ fn correct_pack(
     let right = batch_correction::known_batch(&index, caller.member, &pack.product, lot)?;
     let (right, expiry) = right.ok_or_else(|| invalid::value("lot", lot.as_str(), "invalid.correction-batch"))?;
     sync::revise_records(node, records, caller, pack, (&wrong, Some((&right, expiry))))?;
-    node.db().write(caller.member, |tx| changes::note(tx, caller.member, &pack.product))?;
+    let booking = Booking { member: caller.member, staff: &caller.subject, request: Digest::ZERO };
+    writer::commit(node, booking, EntryKind::Receipt, |journal| {
+        changes::note(journal.tx, caller.member, &pack.product)?;
+        batch_correction::rebook(journal, pack, &right)
+    })?;
     Ok(DispensingRecord { record: None, record_type: None, ..super::completed(node, records, pack, id)? })
 }

@@ -1,8 +1,11 @@
 //! Builds the patient's record of a dispensing, for any kind of stock.
 
-use crate::domain::medicines::{
-    service::{own, record_name},
-    types::quantity::BaseUnit,
+use crate::domain::{
+    medicines::{
+        service::{own, record_name},
+        types::quantity::BaseUnit,
+    },
+    restrictions::mixed,
 };
 use medproof_basics::{error::Result, messages::Language};
 use medproof_core::{
@@ -10,7 +13,7 @@ use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::index::LedgerIndex;
-use medproof_records::{DispensedBatch, DispensedPack, ResourceId, add_codings, record_for_product};
+use medproof_records::{DispensedBatch, DispensedPack, POSSIBLE_BATCH, ResourceId, add_codings, record_for_product};
 use serde_json::{Value, json};
 
 /// The medicine that a patient got.
@@ -43,8 +46,17 @@ impl Given<'_> {
             let (value, unit) = self.amount;
             members.insert("quantity".into(), json!({ "value": value, "unit": unit.name(1, Language::English) }));
         }
-        let Some(info) = info else { return Ok(resource) };
-        add_codings(&mut resource, &info.atc);
-        Ok(if self.is_one_unit { record_for_product(resource, &info) } else { resource })
+        if let Some(info) = info {
+            add_codings(&mut resource, &info.atc);
+            resource = if self.is_one_unit { record_for_product(resource, &info) } else { resource };
+        }
+        for other in mixed::others(index, self.member, (self.product, self.lot), time.0)? {
+            if let Value::Object(members) = &mut resource
+                && let Value::Array(extensions) = members.entry("extension").or_insert_with(|| json!([]))
+            {
+                extensions.push(json!({ "url": POSSIBLE_BATCH, "valueString": other.as_str() }));
+            }
+        }
+        Ok(resource)
     }
 }

@@ -3,7 +3,10 @@
 use super::{Handout, counted};
 use crate::{
     domain::{
-        restrictions::{boxes, usability::Usability},
+        restrictions::{
+            boxes,
+            usability::{Purpose, Usability},
+        },
         scanned,
         stock::counted::service::{batch::Amount, returned_boxes, scan::NamedBatch},
     },
@@ -38,7 +41,11 @@ fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>
     {
         return Err(boxes::other_batch(&batch.lot, &typed));
     }
-    Usability::new(node, index, member).require_box(pack)?;
+    let usability = Usability::new(node, index, member);
+    usability.require_box(pack)?;
+    if let Some(leaf) = index.lot_of(pack)?.filter(|it| !it.lot.is_same(&batch.lot)) {
+        usability.require(&pack.product, &leaf.lot, Purpose::HandOut)?;
+    }
     let site = handout.location()?;
     let contents = batch.stock(&view, &index, member, site)?.contents;
     let units = handout.amount_from(contents)?.map_or(left, |units| units.get().into());

@@ -9,7 +9,7 @@ use crate::domain::{
     medicines::service::own,
     pack_history::{DispensingEvent, HistoryReader},
     stock::{
-        counted::service::{Booking, surplus},
+        counted::service::{Booking, returned_boxes, surplus},
         late,
     },
 };
@@ -153,6 +153,12 @@ pub(super) fn revise_records(
             let key = DispensingKey::new(caller.member, &dispensing.id, &index.paths().pack(pack));
             records.add_possible_batch(context, &key, possible.as_str())?;
             right.iter().try_for_each(|(lot, expiry)| records.correct_batch(context, &key, lot.as_str(), *expiry))?;
+        }
+    }
+    for dispensing in returned_boxes::dispensings(&view, &(caller.member, pack.clone()))? {
+        let key = dispensing.link_key(&index)?;
+        if records.is_recorded(&key)? {
+            records.add_possible_batch(context, &key, right.map_or(possible, |(lot, _)| lot).as_str())?;
         }
     }
     Ok(())

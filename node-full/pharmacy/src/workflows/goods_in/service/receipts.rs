@@ -67,6 +67,7 @@ const MAX_PAGE: usize = 200;
 
 /// Notes the receipt of a delivery's batches and packs.
 pub(super) fn index_goods(tx: &Transaction<'_>, (member, number): (MemberId, u64), plan: &Plan) -> Result {
+    plan.own.boxes.keys().try_for_each(|pack| BY_SAMPLE.insert(tx, &(member, pack.clone()), &number))?;
     for line in &plan.lines {
         for (product, lot, _) in &line.contents {
             BY_BATCH.insert(tx, &(member, product.clone(), lot.clone(), number), &())?;
@@ -104,4 +105,6 @@ fn reference(rows: &impl Readable, member: MemberId, number: u64) -> Result<Rece
 
 pub(crate) const BY_BATCH: Table<(MemberId, ProductCode, Lot, u64), ()> = Table::new("goods-receipt-batch");
 pub(crate) const BY_PACK: Table<(MemberId, PackId), u64> = Table::new("goods-receipt-pack");
+/// The boxes that were scanned for a counted line.
+pub(crate) const BY_SAMPLE: Table<(MemberId, PackId), u64> = Table::new("goods-receipt-sample");
 const MAX_REFERENCES: usize = 20;

@@ -172,6 +172,7 @@ pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Lin
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
         journal.append(EntryKind::Move, batch, line.site, -units, other(to))?;
         journal.append(EntryKind::Move, batch, to, units, other(line.site))?;
+        journal.carry_recount(batch, [line.site, to])?;
         journal.carry_holds(batch, to, holds)
     };
     writer::commit(node, booking, EntryKind::Move, |journal| append_lines(journal, lines, move_line))

@@ -5,12 +5,14 @@
 
 use super::{
     batch::{Batch, signed},
+    journal::BALANCES,
     writer::JournalWriter,
 };
 use crate::domain::{
     medicines::service::own::BatchKey,
+    restrictions::mixed,
     stock::{
-        counted::types::{EntryDetails, EntryKind},
+        counted::types::{EntryDetails, EntryKind, JournalEntry},
         late::{LATE_MOVEMENTS, LateEntry},
     },
 };
@@ -125,7 +127,18 @@ pub(crate) fn note_count(
         COUNTS.remove(tx, &key)?;
     }
     RECOUNTS.set(tx, &line, count.needs_recount.then_some(&()))?;
+    end_mixes(tx, &line.0, time_ms)?;
     COUNTS.insert(tx, &(line.0, line.1, position), &(count, size, time_ms))
+}
+
+/// Notes that a batch is sorted, unless some of its stock waits for a count.
+pub(super) fn end_mixes(tx: &Transaction<'_>, batch: &BatchKey, time_ms: u64) -> NodeResult {
+    for key in BALANCES.under(tx, batch).keys() {
+        if RECOUNTS.contains(tx, &(batch.clone(), key?.3))? {
+            return Ok(());
+        }
+    }
+    mixed::end(tx, batch, time_ms)
 }
 
 impl JournalWriter<'_> {
@@ -180,7 +193,7 @@ impl JournalWriter<'_> {
     }
 
     /// Finds the first approved count that saw the entry `number`.
-    pub(super) fn count_after(&self, batch: &Batch, site: SiteId, number: u64) -> NodeResult<Option<CountKey>> {
+    pub(crate) fn count_after(&self, batch: &Batch, site: SiteId, number: u64) -> NodeResult<Option<CountKey>> {
         let member = self.booking.member;
         Moment::of_entry(self.tx, member, number)?.next_count(self.tx, &(batch.key(member), site))
     }
@@ -203,6 +216,32 @@ impl JournalWriter<'_> {
     /// Adds a task to count a batch at a location. The next approved count ends it.
     pub(crate) fn request_recount(&self, batch: &Batch, site: SiteId) -> NodeResult {
         RECOUNTS.insert(self.tx, &(batch.key(self.booking.member), site), &())
+    }
+
+    /// Asks for a count where goods go whose batch is uncertain.
+    pub(super) fn carry_recount(&self, batch: &Batch, [from, to]: [SiteId; 2]) -> NodeResult {
+        let member = self.booking.member;
+        let is_mixed = RECOUNTS.contains(self.tx, &(batch.key(member), from))?
+            && !mixed::others(&self.index, member, (&batch.product, &batch.lot), mixed::UNSORTED)?.is_empty();
+        if is_mixed { self.request_recount(batch, to) } else { Ok(()) }
+    }
+
+    /// Appends an entry like `original`, as of that one's moment. Returns its number.
+    pub(crate) fn amend(
+        &mut self,
+        (batch, site): (&Batch, SiteId),
+        original: &JournalEntry,
+        change: i64,
+        reason: &str,
+    ) -> Result<u64, Problem> {
+        let root = Correction::root(self.tx, self.booking.member, original.number)?;
+        let details = EntryDetails { reason: Some(reason.to_owned()), ..original.details.clone() };
+        let mut number = 0;
+        self.correct((batch, site), Correction { original: root, change, is_amendment: true }, |journal| {
+            number = journal.append(original.kind, batch, site, change, details)?;
+            Ok(())
+        })?;
+        Ok(number)
     }
 
     /// Gives the counts since the entry `first` to the batch that they really were of.

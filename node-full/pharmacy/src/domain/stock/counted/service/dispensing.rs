@@ -8,6 +8,7 @@ use super::{
     totals, writer,
     writer::{Booking, JournalWriter},
 };
+use crate::domain::medicines::service::own;
 use crate::domain::{
     medicines::types::quantity::PackContents,
     restrictions::{stock_holds, usability::Purpose},
@@ -107,6 +108,9 @@ pub(crate) fn dispense(
     }
     writer::commit(node, booking, EntryKind::Dispense, |writer| {
         let (stock, units) = check_dispensable(node, writer.tx, member, demand)?;
+        if let Some(size) = stock.contents.per_pack.filter(|_| is_in_units && !demand.is_whole) {
+            own::fix_pack_size(writer.tx, &batch.key(member), size)?;
+        }
         let id = &booking.request;
         let (entry, lacking) = if let Some(late) = demand.late {
             writer.book_late(late, |writer, first| {

@@ -100,18 +100,31 @@ impl JournalWriter<'_> {
         Ok(())
     }
 
-    /// Moves the hold on the patient's return `entry` to the batch that its units really are of.
-    pub(super) fn move_return_hold(&self, entry: &JournalEntry, wrong: &Batch, right: &Batch) -> Result<(), Problem> {
+    /// Moves the hold on the patient's return `entry` to the batch that its units really are of. Returns their number.
+    pub(super) fn move_return_hold(&self, entry: &JournalEntry, wrong: &Batch, right: &Batch) -> Result<u64, Problem> {
         let site = SiteId(entry.site);
         let is_its = |hold: &StoredHold| hold.reason == HoldReason::PatientReturn && hold.time_ms == entry.time_ms;
-        let Some((hold, held)) = self.holds_at(wrong, site)?.into_iter().find(|(hold, _)| is_its(hold)) else {
-            return Ok(());
-        };
+        let found = self.holds_at(wrong, site)?.into_iter().find(|(hold, _)| is_its(hold));
+        found.map_or(Ok(0), |found| self.move_hold([wrong, right], site, found))
+    }
+
+    /// Moves a hold to another batch, as far as that has units. Returns their number.
+    pub(super) fn move_hold(
+        &self,
+        [wrong, right]: [&Batch; 2],
+        site: SiteId,
+        (hold, held): (StoredHold, u64),
+    ) -> Result<u64, Problem> {
         let moved = held.min(self.stock(right, site)?.units);
         if moved > 0 {
-            self.hold(right, site, moved, StoredHold { time_ms: hold.time_ms, ..self.new_hold(hold.reason)? })?;
+            self.hold(
+                right,
+                site,
+                moved,
+                StoredHold { id: self.new_hold(hold.reason)?.id, includes: Vec::new(), ..hold.clone() },
+            )?;
         }
-        self.set_held(wrong, site, hold, held - moved)
+        self.set_held(wrong, site, hold, held - moved).map(|()| moved)
     }
 
     /// Limits each hold to the `remaining` units, after held ones have left without naming their hold.
@@ -127,7 +140,7 @@ impl JournalWriter<'_> {
         later.try_for_each(|(hold, held)| self.set_held(batch, site, hold, held + units))
     }
 
-    fn holds_at(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
+    pub(super) fn holds_at(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
         let size = self.stock(batch, site)?.contents.size();
         Ok(stock_holds::at_site(self.tx, &batch.key(self.booking.member), site, size)?)
     }

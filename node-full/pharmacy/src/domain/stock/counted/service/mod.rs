@@ -8,6 +8,7 @@
 mod anchor;
 pub mod batch;
 mod booking;
+pub(crate) mod box_contents;
 pub(crate) mod corrections;
 pub(crate) mod delivery_note;
 pub mod dispensing;

@@ -17,7 +17,10 @@ use medproof_basics::db::Table;
 use medproof_core::identity::MemberId;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
-use std::{collections::BTreeSet, num::NonZeroU16};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    num::NonZeroU16,
+};
 
 /// An entry that has been booked again.
 pub(crate) struct Restated {
@@ -77,8 +80,13 @@ impl JournalWriter<'_> {
         }
         new_size.iter().try_for_each(|size| own::set_pack_size(self.tx, &right.key(member), *size))?;
         restated.reverse();
+        let mut received = BTreeMap::<u64, i64>::new();
         for it in &mut restated {
-            it.repetition = self.repeat(right, &it.entry, sizes)?;
+            // An amended receipt states its whole quantity in packs, not the difference.
+            let sum = received.entry(Correction::root(self.tx, member, it.entry.number)?).or_default();
+            let is_receipt = it.entry.kind == EntryKind::Receipt;
+            let before = if is_receipt { std::mem::replace(sum, *sum + it.entry.units_at(old_size)) } else { 0 };
+            it.repetition = self.repeat(right, (&it.entry, before), sizes)?;
             self.mark(it.repetition, &it.entry, (false, reason))?;
         }
         for (site, before, mut holds) in holds {
@@ -91,7 +99,12 @@ impl JournalWriter<'_> {
         Ok(restated)
     }
 
-    fn repeat(&mut self, batch: &Batch, entry: &JournalEntry, sizes @ [old, new]: [u64; 2]) -> Result<u64, Problem> {
+    fn repeat(
+        &mut self,
+        batch: &Batch,
+        (entry, before): (&JournalEntry, i64),
+        sizes @ [old, new]: [u64; 2],
+    ) -> Result<u64, Problem> {
         let site = SiteId(entry.site);
         let mut dispensing = Dispensing::of_entry(self.tx, self.booking.member, entry)?;
         if let Some(it) = dispensing.as_mut().filter(|it| old != new && it.is_in_units && it.is_whole)
@@ -101,7 +114,11 @@ impl JournalWriter<'_> {
             it.is_in_units = false;
         }
         let is_loose = dispensing.as_ref().is_some_and(|it| it.is_in_units);
-        let change = if is_loose { entry.units_at(old) } else { resized(entry.units_at(old), sizes) };
+        let change = if is_loose {
+            entry.units_at(old)
+        } else {
+            resized(before + entry.units_at(old), sizes) - resized(before, sizes)
+        };
         let lacking = -change - signed(self.stock(batch, site)?.units);
         if lacking > 0 {
             let details = EntryDetails { reason: Some(SHORTFALL_REASON.to_owned()), ..EntryDetails::default() };

@@ -67,13 +67,17 @@ pub(crate) fn dispensed(
     contents: PackContents,
     request: Option<&Digest>,
 ) -> Result<u64> {
-    let mut units = 0;
+    let others = dispensings(rows, key)?.into_iter().filter(|it| request != Some(&Digest(it.id)));
+    Ok(others.map(|given| u64::from(given.amount) * given.factor(contents)).sum())
+}
+
+/// Lists the counted dispensings under a box's code, without mistakes.
+pub(crate) fn dispensings(rows: &impl Readable, key: &(MemberId, PackId)) -> Result<Vec<Dispensing>> {
+    let mut found = Vec::new();
     for row in DISPENSINGS.under(rows, key).keys() {
-        let (member, _, id) = row?;
-        let given = Dispensing::find(rows, member, &id)?.filter(|it| !it.is_mistake && request != Some(&id));
-        units += given.map_or(0, |given| u64::from(given.amount) * given.factor(contents));
+        found.extend(Dispensing::find(rows, key.0, &row?.2)?.filter(|it| !it.is_mistake));
     }
-    Ok(units)
+    Ok(found)
 }
 
 /// Notes that a request dispenses from the box. It counts once the dispensing is booked.
@@ -88,6 +92,6 @@ pub(crate) fn box_of(rows: &impl Readable, member: MemberId, dispensing: &Digest
 }
 
 /// The counted batch of each box, and all units that have been released in it.
-const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
+pub(super) const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
 const DISPENSINGS: Table<(MemberId, PackId, Digest), ()> = Table::new("returned-box-dispensing");
 const BOXES: Table<(MemberId, Digest), PackId> = Table::new("returned-box-request");

@@ -8,7 +8,7 @@ use super::{
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
-    restrictions::{spoiled, stock_holds, types::HoldReason},
+    restrictions::{mixed, spoiled, stock_holds, types::HoldReason},
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_core::hash::Digest;
@@ -78,13 +78,20 @@ pub(crate) fn rebook(
     }
     let (number, lacking) = book_past(writer, (right, site), (id, entry.number), units, details)?;
     dispensing.corrected_entry = Some(number);
+    let others = mixed::others(&writer.index, writer.booking.member, (&right.product, &right.lot), entry.time_ms)?;
+    dispensing.possible_lots.extend(others.iter().map(|lot| lot.as_str().to_owned()));
     if dispensing.returned > 0 {
         let member = writer.booking.member;
         let first = (member, names::product(&entry.product)?, names::lot(&entry.lot)?);
         for batch in BTreeSet::from([first, wrong.key(member)]) {
             for other in totals::of_batch(writer.tx, batch).collect::<Result<Vec<_>, _>>()? {
-                if other.kind == EntryKind::PatientReturn && other.details.dispensing == entry.details.dispensing {
-                    writer.move_return_hold(&other, &wrong, right)?;
+                let is_its =
+                    other.kind == EntryKind::PatientReturn && other.details.dispensing == entry.details.dispensing;
+                if is_its
+                    && signed(writer.move_return_hold(&other, &wrong, right)?) < other.units_at(stock.contents.size())
+                {
+                    // The returned units have been released or written off under the wrong number.
+                    [&wrong, right].iter().try_for_each(|it| writer.request_recount(it, SiteId(other.site)))?;
                 }
             }
         }

@@ -5,14 +5,18 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::Correction,
+    corrections::{Correction, end_mixes},
     dispensing::{Dispensing, take_shortfalls},
     restatement::{Restated, sites},
     writer::JournalWriter,
 };
 use crate::domain::{
     medicines::service::own,
-    restrictions::{stock_holds::StoredHold, types::HoldReason},
+    restrictions::{
+        mixed::{self, MIXES},
+        stock_holds::StoredHold,
+        types::HoldReason,
+    },
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_platform::api::problem::Problem;
@@ -38,6 +42,8 @@ pub(crate) struct MovedReceipt {
     pub(crate) since: Vec<JournalEntry>,
     /// Whether all of those were of the right batch.
     pub(crate) is_certain: bool,
+    /// The entries of the batches that the receipt was mixed with before.
+    pub(crate) earlier: Vec<JournalEntry>,
 }
 
 impl WrongBatch<'_> {
@@ -50,16 +56,42 @@ impl WrongBatch<'_> {
         let since = before.split_off(start.unwrap_or(before.len()));
         let is_certain = self.is_only_source(&before, &since, size);
         let possible = if is_certain { self.is_restricted.then_some(wrong) } else { Some(right) };
-        for entry in &since {
-            let found = Dispensing::of_entry(journal.tx, member, entry)?.filter(|it| it.newest_entry() == entry.number);
-            if let Some((mut dispensing, batch)) = found.zip(possible) {
-                dispensing.possible_lots.insert(batch.lot.as_str().to_owned());
-                dispensing.save(journal.tx)?;
-            }
-        }
+        possible.iter().try_for_each(|batch| add_possible(journal, &since, batch))?;
+        let root = Correction::root(journal.tx, member, self.receipt.first().copied().unwrap_or(0))?;
+        let earlier = self.follow_mixes(journal, root)?;
         let restated =
             if is_certain { self.move_all(journal, &since)? } else { self.move_receipt(journal, &since, size)? };
-        Ok(MovedReceipt { restated, since, is_certain })
+        if !is_certain {
+            MIXES.insert(
+                journal.tx,
+                &(member, wrong.product.clone(), wrong.lot.clone(), root),
+                &(right.lot.clone(), mixed::UNSORTED),
+            )?;
+            end_mixes(journal.tx, &wrong.key(member), journal.now.0)?;
+        }
+        Ok(MovedReceipt { restated, since, is_certain, earlier })
+    }
+
+    /// Brings the mixes of earlier corrections up to date. Returns the entries that were mixed with the receipt `root`.
+    fn follow_mixes(self, journal: &JournalWriter<'_>, root: u64) -> Result<Vec<JournalEntry>, Problem> {
+        let Self { wrong, right, .. } = self;
+        let mut entries = Vec::new();
+        for (key, (other, until_ms)) in mixed::of_product(journal.tx, journal.booking.member, &wrong.product)? {
+            let (member, product, lot, receipt) = key.clone();
+            if receipt == root && lot == right.lot {
+                MIXES.remove(journal.tx, &key)?;
+            } else if receipt == root {
+                MIXES.insert(journal.tx, &key, &(right.lot.clone(), until_ms))?;
+                let live = journal.live_entries(&Batch::find(&journal.index, &product, &lot)?)?;
+                for entry in live.into_iter().filter(|it| it.number > root) {
+                    let is_dated_back = Correction::of_entry(journal.tx, member, entry.number)?.is_some();
+                    entries.extend((is_dated_back || entry.time_ms <= until_ms).then_some(entry));
+                }
+            } else if lot == wrong.lot && other != right.lot {
+                MIXES.insert(journal.tx, &(member, product, right.lot.clone(), receipt), &(other, until_ms))?;
+            }
+        }
+        add_possible(journal, &entries, right).map(|()| entries)
     }
 
     fn is_only_source(self, before: &[JournalEntry], since: &[JournalEntry], size: u64) -> bool {
@@ -140,10 +172,22 @@ impl WrongBatch<'_> {
         Ok(Restated { entry: entry.clone(), cancellation, repetition })
     }
 
-    /// Puts all stock of one of the two batches on hold, because it may be the other's.
+    /// Puts all stock of a batch on hold.
     pub(crate) fn hold(self, journal: &JournalWriter<'_>, batch: &Batch) -> Result<(), Problem> {
         let new_hold =
             || Ok(StoredHold { note: Some(self.reason.to_owned()), ..journal.new_hold(HoldReason::Inspection)? });
         super::holds::hold_on_hand(journal, batch, &batch.sites(journal.tx, journal.booking.member)?, new_hold)
     }
+}
+
+/// Notes that the patients of some entries may have got `batch`.
+fn add_possible(journal: &JournalWriter<'_>, entries: &[JournalEntry], batch: &Batch) -> Result<(), Problem> {
+    for entry in entries {
+        let found = Dispensing::of_entry(journal.tx, journal.booking.member, entry)?;
+        if let Some(mut dispensing) = found.filter(|it| it.newest_entry() == entry.number) {
+            dispensing.possible_lots.insert(batch.lot.as_str().to_owned());
+            dispensing.save(journal.tx)?;
+        }
+    }
+    Ok(())
 }
