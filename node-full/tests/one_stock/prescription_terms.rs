@@ -545,6 +545,8 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         ("old-send fill type", true),
         ("send substitute", false),
         ("substitute send", false),
+        ("send substitute cover", false),
+        ("send active@08 reduced-at-nine active@08", false),
         ("send duplicate cancel-by-put touch", false),
         ("send cancelled@09 active@08", false),
         ("send cancelled@09 active@10", true),
@@ -583,6 +585,13 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
                 }
                 "old-send" => sent_id = staff.order(&patient, with(sent.clone(), "authoredOn", staff.day(-5))).await,
                 "duplicate" => id = staff.order(&patient, sent.clone()).await.into(),
+                "cover" => {
+                    drop(staff.order(&patient, with(coded(&stronger), "identifier", json!([{ "value": "B" }]))).await)
+                }
+                "reduced-at-nine" => {
+                    let meta = json!({ "lastUpdated": format!("{}T09:00:00Z", staff.day(-1)) });
+                    staff.order(&patient, with(with(sent.clone(), "dispenseRequest", tabs(1)), "meta", meta)).await;
+                }
                 "touch" => staff.amend_order(&sent_id, "active", "active").await,
                 "substitute" => drop(
                     staff

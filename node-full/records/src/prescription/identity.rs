@@ -44,9 +44,10 @@ pub struct OrderIdentity {
 pub struct OrderUpdates {
     /// Whether an earlier version was not active.
     pub was_inactive: bool,
-    /// Whether an earlier update had a later `meta.lastUpdated` than this one.
-    pub is_stale: bool,
-    pub(super) newest_ms: Option<i64>,
+    /// The sender's own `meta.lastUpdated` of this version, in Unix ms.
+    pub stated_ms: Option<i64>,
+    /// The latest such time of any version.
+    pub newest_ms: Option<i64>,
 }
 
 impl OrderIdentity {

@@ -306,6 +306,15 @@ impl Row {
     pub(super) fn revise(&mut self, request: &FhirResource, time: UnixMillis) {
         let MedicationOrder { identity: earlier, codings, status, .. } =
             std::mem::replace(&mut self.order, MedicationOrder::new(request));
+        let stated =
+            self.order.identity.updated.as_ref().and_then(|text| text.parse().ok()).map(Timestamp::as_millisecond);
+        // An update may carry this node's own `meta`.
+        let stated_ms = stated.filter(|ms| ms.abs_diff(self.changed_ms.cast_signed()) >= 1000);
+        self.order.identity.updates = identity::OrderUpdates {
+            was_inactive: earlier.updates.was_inactive || (!earlier.terms.is_empty() && status != "active"),
+            stated_ms,
+            newest_ms: stated_ms.max(earlier.updates.newest_ms),
+        };
         self.changed_ms = time.0;
         if !earlier.terms.is_empty() {
             self.earlier_terms.truncate(MAX_EARLIER_TERMS);
@@ -314,14 +323,8 @@ impl Row {
             let codes = earlier.earlier_codes.into_iter().chain(codings.into_iter().map(|it| it.code));
             self.order.identity.earlier_codes =
                 codes.filter(|code| self.order.codings.iter().all(|it| it.code != *code)).collect();
-            // An update may carry this node's own `meta`, so its time compares only with other updates.
-            let stated =
-                self.order.identity.updated.take().and_then(|text| text.parse().ok()).map(Timestamp::as_millisecond);
-            self.order.identity.updates = identity::OrderUpdates {
-                was_inactive: earlier.updates.was_inactive || status != "active",
-                is_stale: stated.is_some() && stated < earlier.updates.newest_ms,
-                newest_ms: stated.max(earlier.updates.newest_ms),
-            };
+            // The time of an update can raise a doubt, but must never make a stop count as old.
+            self.order.identity.updated = None;
         }
     }
 

@@ -36,8 +36,16 @@ pub(super) fn in_force(validity: &Validity<'_>, copies: &[&Prescription]) -> InF
                 found.copies.push(position);
             }
         }
-        found.is_doubtful |= next.order.identity.updates.is_stale && found.copies.contains(&position);
         seen.extend(next.earlier_terms.iter().chain([terms]));
+    }
+    let newest = copies.iter().filter_map(|it| it.order.identity.updates.newest_ms).max();
+    let is_current = |at: &usize| {
+        copies.get(*at).and_then(|it| it.order.identity.updates.stated_ms).is_none_or(|ms| Some(ms) >= newest)
+    };
+    if found.copies.iter().any(is_current) {
+        found.copies.retain(is_current);
+    } else {
+        found.is_doubtful = true;
     }
     found
 }

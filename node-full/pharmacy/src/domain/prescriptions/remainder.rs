@@ -81,14 +81,15 @@ impl Orders<'_> {
         Ok(total.zip(recent).map(|(total, recent)| (total, recent.min(total))))
     }
 
-    /// Returns true for another product of the line's substance that no open order names, unless staff have filled the line since.
+    /// Returns true for another product of the line's substance, unless staff have filled the line since.
     fn may_be_substitute(&self, order: &Order<'_>, line: &Line<'_>, given: &UnorderedFill) -> Result<bool> {
         let Some(product) = given.fill.product.as_deref().and_then(parse_typed_product) else { return Ok(false) };
-        let is_named = |other: &Order<'_>| {
-            other.in_force().any(|it| it.coverage.covers(&product) && self.state(other, it) == LineState::Open)
+        let is_its_substitute = |other: &Order<'_>| {
+            given.counted.is_some_and(|id| other.has(id)) && !other.in_force().any(|it| it.coverage.covers(&product))
         };
         if line.coverage.covers(&product)
-            || self.all.iter().any(is_named)
+            || given.fill.value <= 0.0
+            || self.all.iter().any(is_its_substitute)
             || order.fills.iter().any(|it| it.time >= given.time)
         {
             return Ok(false);

@@ -104,6 +104,9 @@ impl Orders<'_> {
         let stated = [(&old.identity.updated, &first.identity.updated), (&old.authored, &first.authored)];
         let stated = stated.into_iter().find_map(|(old, new)| self.validity.gap_ms(old.as_deref()?, new.as_deref()?));
         let gap_ms = stated.unwrap_or_else(|| other.received().0.cast_signed() - order.received().0.cast_signed());
+        let updates = old.identity.updates.stated_ms.zip(first.identity.updates.stated_ms);
+        let gap_ms =
+            updates.filter(|_| first.identity.updated.is_some()).map_or(gap_ms, |(old, new)| gap_ms.max(new - old));
         Ok(gap_ms >= MIN_GAP_MS || (gap_ms > 0 && (has_substance || old.identity.has_group)))
     }
 }
