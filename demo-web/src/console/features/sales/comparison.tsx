@@ -68,13 +68,7 @@ export function Comparison(): ReactNode {
 }
 
 /** Shows how the columns were read. A choice names its heading, because the sheets may differ in their order. */
-function Columns({
-  result: { columns = [] },
-  onChoice,
-}: {
-  result: Result;
-  onChoice: (choice: string) => void;
-}): ReactNode {
+function Columns({ result: { columns }, onChoice }: { result: Result; onChoice: (choice: string) => void }): ReactNode {
   const fields = useMessages(UPLOAD_FIELDS);
   const options = (Object.keys(UPLOAD_FIELDS) as (keyof typeof UPLOAD_FIELDS)[]).map((value) => ({
     value,

@@ -113,6 +113,7 @@ fn append(
     let factor = if dispensing.full == 1 { journal.stock(&batch, site)?.contents.size() } else { 1 };
     let units = u64::from(amount) * factor;
     journal.append(EntryKind::PatientReturn, &batch, site, signed(units), journal::details(id))?;
+    journal.reopen_mixes(&batch, site, dispensing.head.time.0)?;
     journal.hold(
         &batch,
         site,

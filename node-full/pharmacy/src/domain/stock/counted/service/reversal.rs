@@ -9,9 +9,12 @@ use super::{
 };
 use crate::domain::{
     restrictions::{mixed, spoiled, stock_holds, types::HoldReason},
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::{
+        counted::types::{EntryDetails, EntryKind, JournalEntry},
+        late,
+    },
 };
-use medproof_core::hash::Digest;
+use medproof_core::{hash::Digest, header::UnixMillis};
 use medproof_ledger::node::Node;
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
@@ -48,6 +51,10 @@ pub(crate) fn reverse(
             restocked.book(writer, (kind, false), details(id))?;
         }
         let is_mistake = matches!(reversal, Reversal::Mistake);
+        if !is_mistake {
+            let time = late::real_time(writer.tx, (booking.member, *id), UnixMillis(entry.time_ms))?;
+            writer.reopen_mixes(&batch, site, time.0)?;
+        }
         Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
     })?;
     Dispensing::read(&node.view(), booking.member, id)
@@ -90,8 +97,7 @@ pub(crate) fn rebook(
                 if is_its
                     && signed(writer.move_return_hold(&other, &wrong, right)?) < other.units_at(stock.contents.size())
                 {
-                    // The returned units have been released or written off under the wrong number.
-                    [&wrong, right].iter().try_for_each(|it| writer.request_recount(it, SiteId(other.site)))?;
+                    writer.mix_return([&wrong, right], &other)?;
                 }
             }
         }

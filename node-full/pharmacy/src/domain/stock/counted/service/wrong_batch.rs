@@ -5,7 +5,7 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::{Correction, end_mixes},
+    corrections::{Correction, Moment, end_mixes},
     dispensing::{Dispensing, take_shortfalls},
     restatement::{Restated, sites},
     writer::JournalWriter,
@@ -19,6 +19,7 @@ use crate::domain::{
     },
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
+use medproof_core::identity::Lot;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 use std::collections::BTreeSet;
@@ -58,7 +59,11 @@ impl WrongBatch<'_> {
         let possible = if is_certain { self.is_restricted.then_some(wrong) } else { Some(right) };
         possible.iter().try_for_each(|batch| add_possible(journal, &since, batch))?;
         let root = Correction::root(journal.tx, member, self.receipt.first().copied().unwrap_or(0))?;
-        let earlier = self.follow_mixes(journal, root)?;
+        let mut earlier = self.follow_mixes(journal, root)?;
+        // The goods of a late receipt were on the shelf before its entry.
+        let arrival = Moment::of_entry(journal.tx, member, root)?;
+        earlier.extend(before.into_iter().filter(|it| arrival.precedes(0, it.time_ms)));
+        add_possible(journal, &earlier, right)?;
         let restated =
             if is_certain { self.move_all(journal, &since)? } else { self.move_receipt(journal, &since, size)? };
         if !is_certain {
@@ -83,7 +88,8 @@ impl WrongBatch<'_> {
             } else if receipt == root {
                 MIXES.insert(journal.tx, &key, &(right.lot.clone(), until_ms))?;
                 let live = journal.live_entries(&Batch::find(&journal.index, &product, &lot)?)?;
-                for entry in live.into_iter().filter(|it| it.number > root) {
+                let arrival = Moment::of_entry(journal.tx, member, root)?;
+                for entry in live.into_iter().filter(|it| arrival.precedes(it.number, it.time_ms)) {
                     let is_dated_back = Correction::of_entry(journal.tx, member, entry.number)?.is_some();
                     entries.extend((is_dated_back || entry.time_ms <= until_ms).then_some(entry));
                 }
@@ -91,7 +97,7 @@ impl WrongBatch<'_> {
                 MIXES.insert(journal.tx, &(member, product, right.lot.clone(), receipt), &(other, until_ms))?;
             }
         }
-        add_possible(journal, &entries, right).map(|()| entries)
+        Ok(entries)
     }
 
     fn is_only_source(self, before: &[JournalEntry], since: &[JournalEntry], size: u64) -> bool {
@@ -128,15 +134,13 @@ impl WrongBatch<'_> {
         size: u64,
     ) -> Result<Vec<Restated>, Problem> {
         let mut restated = Vec::new();
-        let has_moved = since.iter().any(|it| it.kind != EntryKind::Receipt || it.details.serial.is_some());
         for site in sites(since) {
             let own = || since.iter().filter(|it| it.site == site.0 && self.receipt.contains(&it.number));
             let units = own().map(|it| it.units_at(size)).sum();
-            let was_held = journal.stock(self.wrong, site)?.held > 0;
             if let Some(entry) = own().next().filter(|_| units > 0) {
                 restated.push(self.move_units(journal, entry, units)?);
             }
-            for batch in [self.wrong, self.right].into_iter().filter(|_| has_moved || was_held) {
+            for batch in [self.wrong, self.right] {
                 if journal.stock(batch, site)?.units > 0 {
                     journal.request_recount(batch, site)?;
                 }
@@ -177,6 +181,35 @@ impl WrongBatch<'_> {
         let new_hold =
             || Ok(StoredHold { note: Some(self.reason.to_owned()), ..journal.new_hold(HoldReason::Inspection)? });
         super::holds::hold_on_hand(journal, batch, &batch.sites(journal.tx, journal.booking.member)?, new_hold)
+    }
+}
+
+impl JournalWriter<'_> {
+    /// Notes that units come back which left at `time_ms`. If the batch was mixed then, it is mixed again.
+    pub(crate) fn reopen_mixes(&self, batch: &Batch, site: SiteId, time_ms: u64) -> Result<(), Problem> {
+        for other in mixed::others(&self.index, self.booking.member, (&batch.product, &batch.lot), time_ms)? {
+            self.mix((batch, site), other)?;
+        }
+        Ok(())
+    }
+
+    /// Notes that the units of the return `entry` were of `right`, and have left their hold under the wrong number.
+    pub(super) fn mix_return(&self, [wrong, right]: [&Batch; 2], entry: &JournalEntry) -> Result<(), Problem> {
+        let mut since = self.live_entries(wrong)?;
+        since.retain(|it| it.number >= entry.number);
+        add_possible(self, &since, right)?;
+        sites(&since).into_iter().try_for_each(|site| self.mix((wrong, site), right.lot.clone()))?;
+        Ok(self.request_recount(right, SiteId(entry.site))?)
+    }
+
+    fn mix(&self, (batch, site): (&Batch, SiteId), other: Lot) -> Result<(), Problem> {
+        let (member, product, lot) = batch.key(self.booking.member);
+        let mixes = mixed::of_product(self.tx, member, &product)?;
+        let known = mixes.iter().find(|(key, (it, _))| key.2 == lot && *it == other).map(|(key, _)| key.3);
+        // Counting down keeps the key apart from those of receipts.
+        let number = known.unwrap_or_else(|| u64::MAX - self.last_number() - mixes.len() as u64);
+        MIXES.insert(self.tx, &(member, product, lot, number), &(other, mixed::UNSORTED))?;
+        Ok(self.request_recount(batch, site)?)
     }
 }
 
