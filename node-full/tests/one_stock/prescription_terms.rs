@@ -549,6 +549,7 @@ async fn lines_without_a_common_number_may_be_one_prescription() {
         ("send active@08 reduced-at-nine active@08", false),
         ("send duplicate cancel-by-put touch", false),
         ("send cancelled@09 active@08", false),
+        ("send cancel-by-put active@08", false),
         ("send cancelled@09 active@10", true),
         ("earlier fill type", false),
         ("earlier stop send", false),

@@ -46,7 +46,7 @@ pub struct OrderUpdates {
     pub was_inactive: bool,
     /// The sender's own `meta.lastUpdated` of this version, in Unix ms.
     pub stated_ms: Option<i64>,
-    /// The latest such time of any version.
+    /// The latest `meta.lastUpdated` of any version, even if it was this node's own.
     pub newest_ms: Option<i64>,
 }
 

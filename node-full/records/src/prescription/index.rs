@@ -313,7 +313,7 @@ impl Row {
         self.order.identity.updates = identity::OrderUpdates {
             was_inactive: earlier.updates.was_inactive || (!earlier.terms.is_empty() && status != "active"),
             stated_ms,
-            newest_ms: stated_ms.max(earlier.updates.newest_ms),
+            newest_ms: stated.max(earlier.updates.newest_ms),
         };
         self.changed_ms = time.0;
         if !earlier.terms.is_empty() {
