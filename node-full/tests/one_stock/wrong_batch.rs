@@ -161,10 +161,11 @@ async fn a_released_return_and_a_late_receipt_mix_their_batch_in() {
     staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
     give().await;
     staff.post("/v1/dispensings/correct", json!({ "dispensing": id, "lot": "B2", "reason": "Wrong shelf" })).await;
+    assert_eq!(staff.affected(&product, "B2").await, [1, 1]);
     let path = format!("/v1/goods-in?happened_at={}T08:00&late_reason=Paper", staff.day(-1));
     let late = staff.post(&path, json!({ "lines": [{ "code": batch_code(&product, "A1"), "quantity": 2 }] })).await;
     staff.amend(&late, json!({ "lot": "C3" })).await;
-    assert_eq!([staff.affected(&product, "B2").await, staff.affected(&product, "C3").await], [[1, 1], [0, 1]]);
+    assert_eq!(staff.affected(&product, "C3").await, [0, 1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -74,6 +74,8 @@ pub fn correct(
     })?;
     let dispensing = Dispensing::read(&node.view(), member, id)?;
     counted::update_record(node, records, &dispensing)?;
+    // Later patients may have got its returned units.
+    counted::catch_up(node, records)?;
     // Quality assurance may correct a batch, but must not see the patient's record.
     counted::response(node, records, &dispensing, None)
 }

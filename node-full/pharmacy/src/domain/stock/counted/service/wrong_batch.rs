@@ -141,7 +141,8 @@ impl WrongBatch<'_> {
                 restated.push(self.move_units(journal, entry, units)?);
             }
             for batch in [self.wrong, self.right] {
-                if journal.stock(batch, site)?.units > 0 {
+                let first = own().next().map(|it| journal.count_after(batch, site, it.number)).transpose()?;
+                if journal.stock(batch, site)?.units > 0 || first.flatten().is_some() {
                     journal.request_recount(batch, site)?;
                 }
             }
