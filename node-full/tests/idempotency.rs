@@ -267,7 +267,7 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     };
     let (product, own) = (gtin(760), gtin(761));
     let batch = json!({ "product": product, "lot": "H1" });
-    let line = json!({ "code": product, "lot": "H1", "expiry": calendar::expiry_date(), "quantity": 9, "medicine": { "name_en": "Held" } });
+    let line = json!({ "code": product, "lot": "H1", "expiry": calendar::expiry_date(), "quantity": 9, "medicine": { "name_en": "Held", "pack_size": "10" } });
     prepare("/v1/wards", json!({ "name": "Holds" })).await;
     prepare("/v1/goods-in", json!({ "lines": [line], "location": "Holds" })).await;
     let patient = prepare("/fhir/Patient", json!({ "resourceType": "Patient", "name": [{ "text": "Example" }] })).await;
