@@ -159,7 +159,7 @@ test("a long list is imported in parts, and continues after a lost response", { 
     ...Array.from({ length: 10_500 }, (_, index) => [gtin, "", "LONG1", `${YEAR}-06-30`, `L${100_000 + index}`]),
   ]);
   await shows(page, "The first 1,000 rows");
-  await loseResponse(page, "**/v1/import?proceed=true");
+  await loseResponse(page, "**/v1/import?proceed=true*");
   await click(page, "Import");
   await page.getByRole("progressbar").waitFor();
   await shows(page, "The import stopped before its end");

@@ -165,7 +165,7 @@ test("yesterday's paper is entered late, and follows its receipt to another batc
   const gtin = checked("0690123400035");
   const lines = [{ code: gs1(gtin, "TYPO1"), quantity: 5, medicine: { name_en: "Latol", pack_size: "1 bag" } }];
   await call("/v1/goods-in", { lines, delivery_note: "DN-35" });
-  const path = `/patients/${await hospital.patient("Example")}`;
+  const path = `/patients/${await hospital.patient("Latecomer")}`;
   const page = await open(t, path);
   const time = new Date(Date.now() - 86_400_000).toISOString().slice(0, 16);
   await click(page, "Late entry");
