@@ -88,7 +88,7 @@ pub use quantity::MAX_QUANTITY;
 pub use recall_table::{RecallRow, read_recall_table};
 pub use serial_text::read_serial_text;
 pub use stock::ListedQuantity;
-pub use terms::{ListedPrice, ListedTerms, own_product};
+pub use terms::{ListedPrice, ListedTerms, own_product, plain_price};
 pub use uploaded::{UploadField, UploadedCode, UploadedList, uploaded_codes, uploaded_list};
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};

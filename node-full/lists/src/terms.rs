@@ -86,15 +86,19 @@ pub(crate) fn assign(assignment: &mut Assignment<'_>) {
     }
 }
 
-/// Parses `12.5`, `¥1,200.00` or `12,50`. Refuses `1,200`, whose meaning depends on the country.
+/// Removes what people write around a price's digits: full width, a currency sign, and the commas of `1,200.00`.
+pub fn plain_price(text: &str) -> String {
+    let text: String = text.chars().map(narrow).collect();
+    let text = text.trim().trim_matches(['¥', '￥', '$', '€', '£', '元', ' ']).replace('。', ".");
+    let is_grouped = text.rsplit_once(',').is_some_and(|(_, rest)| rest.find('.') == Some(3));
+    if is_grouped { text.replace(',', "") } else { text }
+}
+
+/// Rounds a cell to ten-thousandths. A spreadsheet may save `12,50`, but the meaning of `1,200` depends on the country.
 fn amount(cell: &Cell) -> Option<u64> {
-    let text: String = cell.display_text().chars().map(narrow).collect();
-    let text = text.trim_matches(['¥', '￥', '$', '€', '£', '元', ' ']).replace('。', ".");
-    let text = match text.rsplit_once(',') {
-        Some((_, rest)) if rest.find('.') == Some(3) => text.replace(',', ""),
-        Some((_, rest)) if rest.len() < 3 => text.replace(',', "."),
-        _ => text,
-    };
+    let text = plain_price(&cell.display_text());
+    let text =
+        if text.rsplit_once(',').is_some_and(|(_, rest)| rest.len() < 3) { text.replace(',', ".") } else { text };
     let number = text.parse::<f64>().ok().filter(|number| (0.0..1e9).contains(number))?;
     format!("{:.0}", number * 1e4).parse().ok()
 }

@@ -28,14 +28,20 @@ pub(crate) struct ReceiptCorrectionArgs {
     /// The right supplier.
     #[arg(long)]
     supplier: Option<String>,
+    /// Take the receipt off its order, which then expects the goods again.
+    #[arg(long)]
+    without_order: bool,
     /// The line to correct, as `goods-in show` numbers it.
     #[arg(long, value_name = "NUMBER", requires = "values")]
     line: Option<usize>,
     /// The right batch number.
-    #[arg(long)]
+    #[arg(long, group = "batch")]
     lot: Option<String>,
+    /// The batch number of the packs that a smaller quantity takes off the line.
+    #[arg(long, group = "batch", requires = "quantity", value_name = "LOT")]
+    rest_lot: Option<String>,
     /// The expiry date of the right batch, if it differs, `YYYY-MM-DD`.
-    #[arg(long, requires = "lot")]
+    #[arg(long, requires = "batch")]
     expiry: Option<String>,
     /// The right number of packs.
     #[arg(long)]
@@ -50,11 +56,17 @@ pub(crate) struct ReceiptCorrectionArgs {
 
 impl ReceiptCorrectionArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-        let Self { number, reason, reverse, supplier, line, lot, expiry, quantity, loose_units, price } = self;
-        let line =
-            line.map(|line| json!({ "line": line, "lot": lot, "expiry": expiry, "quantity": quantity, "loose_units": loose_units, "price": price }));
-        let body = json!({ "reason": reason, "reverse": reverse, "supplier": supplier, "lines": line.as_slice() });
-        Ok(describe(context, &typed(&node.post(&format!("/v1/goods-in/{number}/correct"), &[], &body)?)?))
+        let line = self.line.map(|line| {
+            json!({
+                "line": line, "lot": self.lot, "rest_lot": self.rest_lot, "expiry": self.expiry,
+                "quantity": self.quantity, "loose_units": self.loose_units, "price": self.price,
+            })
+        });
+        let body = json!({
+            "reason": self.reason, "reverse": self.reverse, "supplier": self.supplier,
+            "without_order": self.without_order, "lines": line.as_slice(),
+        });
+        Ok(describe(context, &typed(&node.post(&format!("/v1/goods-in/{}/correct", self.number), &[], &body)?)?))
     }
 }
 
@@ -87,7 +99,8 @@ fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
     lines.extend(table(output, "columns.receipt-lines", rows));
     let changes = receipt.corrections.iter().flat_map(|it| {
         let lines = it.lines.iter().map(|pair| pair.each_ref().map(|line| cells(line).join(" · ")));
-        let pairs = it.supplier.clone().into_iter().chain(lines);
+        let pairs =
+            it.supplier.clone().into_iter().chain(it.order.clone().map(|order| [order, "–".into()])).chain(lines);
         pairs.map(|[before, after]| [local_time_ms(it.time_ms), it.staff.clone(), it.reason.clone(), before, after])
     });
     if !receipt.corrections.is_empty() {

@@ -1,7 +1,7 @@
 //! Late entries, and corrections that meet a stocktake.
 
 use super::{
-    HOSPITAL, Staff, batch_code, gtin,
+    HOSPITAL, REGULATOR, Staff, batch_code, gtin,
     months::wait,
     prescriptions::{DISPENSE, packs, request},
     region, trace_code, units, warnings,
@@ -130,5 +130,48 @@ async fn the_difference_in_an_opened_pack_is_booked_once() {
             staff.post(path, body).await;
             assert_eq!(staff.balanced_units(&product).await, left, "{path} {is_approved}");
         }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn undoing_a_late_entry_restores_the_loss_that_it_explained() {
+    for is_approved in [true, false] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        staff.buy(&gtin(1), 10, "10").await;
+        let path = as_of_now(&node, DISPENSE);
+        wait(&node, 1);
+        let mut approval = Some(staff.count_packs(&gtin(1), 8).await);
+        if let Some(path) = approval.take_if(|_| is_approved) {
+            staff.post(&path, json!({ "reason": "Monthly" })).await;
+        }
+        let given = staff.post(&path, request(&staff.patient().await, &gtin(1), packs(2))).await;
+        assert_eq!(given["late"]["reason"], "Outage");
+        staff.post("/v1/dispensings/undo", json!({ "dispensing": given["id"] })).await;
+        if let Some(path) = approval {
+            staff.post(&path, json!({ "reason": "Monthly" })).await;
+        }
+        assert_eq!(staff.amounts().await, "0 100 0 20 80 0");
+        assert!(staff.tasks().await.is_empty());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_entry_sees_a_restriction_that_the_ledger_has_lifted_since() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let mut papers = vec![(as_of_now(&node, DISPENSE), false)];
+    for (measure, is_restricted) in [("lock", true), ("unlock", true), ("release-quarantine", false)] {
+        wait(&node, 1);
+        Staff::of(&node, REGULATOR)
+            .post("/v1/recalls", json!({ "measure": measure, "product": gtin(1), "lot": "A1" }))
+            .await;
+        wait(&node, 1);
+        papers.push((as_of_now(&node, DISPENSE), is_restricted));
+    }
+    for (path, is_restricted) in papers {
+        let response = staff.send(&path, &request(&staff.patient().await, &gtin(1), packs(1))).await;
+        assert_eq!(warnings(&response).contains("unusable-stock"), is_restricted);
     }
 }

@@ -121,14 +121,14 @@ fn delivery(product: &str, lot: &str, quantity: u32) -> Value {
     json!({ "lines": [{ "code": batch_code(product, lot), "quantity": quantity }], "prices": [{ "price": "12" }] })
 }
 
-/// Returns the purchases, revenue, quantities, remainders and patients of a medicine.
+/// Returns the purchases, revenue, quantities, remainders and certain patients of a medicine.
 async fn totals(staff: Staff<'_>, product: &str, orders: &[Value]) -> Vec<Value> {
     let report = staff.get(&format!("/v1/stock/value?from=2020-01-01&product={product}")).await;
     let [_, purchases, .., revenue] = sums(&report);
     let mut totals = vec![json!([purchases, revenue])];
     for row in report["rows"].as_array().unwrap() {
         totals.extend(row["figures"].as_object().unwrap().values().map(|figure| figure["units"].clone()));
-        totals.push(json!(staff.affected(product, row["lot"].as_str().unwrap()).await));
+        totals.push(json!(staff.affected(product, row["lot"].as_str().unwrap()).await[0]));
     }
     for order in orders.iter().filter(|it| it["product"] == product) {
         totals.push(staff.lines(order["patient"].as_str().unwrap()).await[0].get("remaining").unwrap().clone());

@@ -191,3 +191,22 @@ async fn each_location_imports_a_batch_once_unless_that_was_reversed() {
     staff.reverse(&json!({ "number": 2 })).await;
     assert_eq!(import("Outpatients", 7).await, (true, 570));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn another_suppliers_receipt_is_taken_off_the_order() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let lines = json!([{ "product": gtin(1), "quantity": 20, "name": "Examplol" }]);
+    staff
+        .post("/v1/purchase-orders", json!({ "number": "PO-1", "supplier": { "name": "North" }, "lines": lines }))
+        .await;
+    let counted = json!({ "code": batch_code(&gtin(1), "A1"), "quantity": 19, "medicine": tablets("Examplol") });
+    let lines = [counted, json!({ "code": super::pack_code(&gtin(1), "B2", "S1") })];
+    let receipt = staff.post("/v1/goods-in", json!({ "order": "PO-1", "lines": lines })).await;
+    for _ in 0..2 {
+        let body = json!({ "reason": "Wrong order", "supplier": "South", "without_order": true });
+        assert_eq!(fields(&staff.post(&path(&receipt), body).await["corrections"], &["order"]), json!([["PO-1"]]));
+        let order = staff.get("/v1/purchase-orders/PO-1").await;
+        assert_eq!(fields(&order["lines"], &["received", "returned", "outstanding"]), json!([[0, 0, 20]]));
+    }
+}

@@ -271,3 +271,38 @@ async fn units_that_the_books_lack_may_have_come_from_the_refrigerator() {
     assert_eq!(done["ends_outside"], true);
     assert_eq!(pharmacy.patients(&done).await, [patient].into());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_sees_late_and_renumbered_stock_at_its_real_time() {
+    for steps in ["correct import", "import correct", "import"] {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.at(0);
+        let code = batch_code(&gtin(1), "L1");
+        let delivery = json!({ "lines": [counted(line(&code, "Fridge", 8, 60), 9)] });
+        let mut exposed = BTreeSet::new();
+        if steps == "import" {
+            let path = super::late::as_of_now(&pharmacy.node, "/v1/goods-in");
+            pharmacy.at(9).post(&path, delivery).await;
+        } else {
+            staff.post("/v1/goods-in", delivery).await;
+            pharmacy.dispense(2, &code, "Fridge").await;
+        }
+        exposed.insert(pharmacy.dispense(10, &code, "Fridge").await);
+        let (traced, code) = super::trace_code(1, 1);
+        staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": traced, "is_same": true })).await;
+        let patient = staff.patient().await;
+        staff
+            .post("/v1/dispensings", json!({ "patient": patient, "code": code, "lot": "L1", "location": "Fridge" }))
+            .await;
+        exposed.insert(patient);
+        let mut result = Value::Null;
+        for (step, hour) in steps.split(' ').zip(11..) {
+            match step {
+                "correct" => _ = pharmacy.at(hour).amend(&json!({ "number": 1 }), json!({ "lot": "L2" })).await,
+                _ => result = pharmacy.at(hour).post("/v1/readings/import", pharmacy.log(WARM)).await,
+            }
+        }
+        assert_eq!(staff.units(&gtin(1), "usable").await, 0, "{steps}");
+        assert_eq!(pharmacy.patients(&result).await, exposed, "{steps}");
+    }
+}

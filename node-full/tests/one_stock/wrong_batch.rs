@@ -118,57 +118,6 @@ async fn a_split_batch_is_converted_to_its_corrected_pack_size() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn mixed_stock_may_be_of_either_batch_until_it_is_counted() {
-    let node = region().await;
-    let staff = Staff::of(&node, HOSPITAL);
-    let product = gtin(1);
-    staff.buy(&product, 6, "10").await;
-    let receipt = staff.buy(&product, 5, "10").await;
-    let one_pack = async || request(&staff.patient().await, &product, packs(1));
-    for lot in ["TYPO", "B2"] {
-        staff.post(DISPENSE, one_pack().await).await;
-        staff.amend(&receipt, json!({ "lot": lot })).await;
-    }
-    staff.post(DISPENSE, one_pack().await).await;
-    staff.notice(&product, "B2").await;
-    assert_eq!(staff.refusal(DISPENSE, one_pack().await).await, "node.stock.held");
-    assert_eq!(staff.units(&product, "usable").await, 0);
-    staff.post("/v1/stocktakes", json!({})).await;
-    let counts = ["A1", "B2"].map(|lot| json!({ "product": product, "lot": lot, "quantity": 4 }));
-    staff.post("/v1/stocktakes/1/count", json!({ "batches": counts })).await;
-    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Sorted" })).await;
-    staff.post(DISPENSE, one_pack().await).await;
-    assert_eq!(staff.affected(&product, "B2").await, [0, 3]);
-    let late = staff
-        .post(&format!("{DISPENSE}?happened_at={}T08:00&late_reason=Paper", staff.day(-1)), one_pack().await)
-        .await;
-    assert_eq!(staff.affected(&product, "B2").await, [0, 4]);
-    staff.post("/v1/dispensings/return", json!({ "dispensing": late["id"] })).await;
-    assert_eq!(staff.refusal(DISPENSE, one_pack().await).await, "node.stock.held");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_released_return_and_a_late_receipt_mix_their_batch_in() {
-    let node = region().await;
-    let staff = Staff::of(&node, HOSPITAL);
-    let product = gtin(1);
-    staff.buy(&product, 5, "10").await;
-    staff.receive(json!([{ "code": batch_code(&product, "B2"), "quantity": 5 }])).await;
-    let give = async || staff.post(DISPENSE, request(&staff.patient().await, &product, packs(1))).await;
-    let id = &give().await["id"];
-    staff.post("/v1/dispensings/return", json!({ "dispensing": id })).await;
-    let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
-    staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
-    give().await;
-    staff.post("/v1/dispensings/correct", json!({ "dispensing": id, "lot": "B2", "reason": "Wrong shelf" })).await;
-    assert_eq!(staff.affected(&product, "B2").await, [1, 1]);
-    let path = format!("/v1/goods-in?happened_at={}T08:00&late_reason=Paper", staff.day(-1));
-    let late = staff.post(&path, json!({ "lines": [{ "code": batch_code(&product, "A1"), "quantity": 2 }] })).await;
-    staff.amend(&late, json!({ "lot": "C3" })).await;
-    assert_eq!(staff.affected(&product, "C3").await, [0, 1]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn tablets_that_happen_to_fill_a_pack_stay_tablets() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);

@@ -101,7 +101,7 @@ for (const [index, [locale, template, submit, done]] of [
   ["zh-CN", "下载模板", "确认导入", "导入完成"],
 ].entries()) {
   test(`the node reads every column of the template: ${locale}`, async (t) => {
-    const page = await openConsole(t, browser, node, "qa", { path: "/import", locale });
+    const page = await openConsole(t, browser, node, "pharmacist", { path: "/import", locale });
     const [download] = await Promise.all([page.waitForEvent("download"), click(page, template)]);
     // The workbook is not compressed.
     const headings = [...readFileSync(await download.path(), "utf8").matchAll(/<t>(.*?)<\/t>/g)].map(
@@ -109,10 +109,11 @@ for (const [index, [locale, template, submit, done]] of [
     );
     const [gtin, lot] = [checked(`095040000611${index}`), `OPEN${index}`];
     const medicine = [gtin, "Saline", "0.9%", "infusion", "1", "Example Pharma", "H20260001"];
+    const terms = [`SAL${index}`, "2.50", "3.75", "2-8 °C"];
     await upload(page, "stock.csv", [
       headings,
-      [...medicine, lot, `${YEAR}-05-31`, "", "600", "pack", "Store"],
-      [...medicine, `${lot}S`, `${YEAR}-05-31`, "S1", "", "", ""],
+      [...medicine, lot, `${YEAR}-05-31`, "", "600", "pack", "Store", ...terms],
+      [...medicine, `${lot}S`, `${YEAR}-05-31`, "S1", "", "", "", ...terms],
     ]);
     await answerGoods(page, "outside");
     await click(page, submit);
@@ -120,6 +121,8 @@ for (const [index, [locale, template, submit, done]] of [
     assert.deepEqual([await onHand(node, lot), await onHand(node, `${lot}S`)], [{ store: 600 }, { store: 1 }]);
     const [{ info }] = (await asked(node, `/v1/medicines?q=${gtin}`)).medicines;
     assert.deepEqual([info.strength, info.form, info.pack_size, info.holder, info.approval_number], medicine.slice(2));
+    assert.equal((await asked(node, `/v1/stock/value?product=${gtin}`)).sum.closing.amount, "1502.50");
+    assert.match(JSON.stringify(await asked(node, "/v1/stock/prices")), /3\.75/);
   });
 }
 

@@ -188,3 +188,37 @@ test("yesterday's paper is entered late, and follows its receipt to another batc
   await goTo(page, path);
   await row(page, new RegExp(`${time.slice(0, 10)}.*TRUE2`)).waitFor();
 });
+
+test("a line is split, a box gets its batch, and an undone dispensing goes to another patient", async (t) => {
+  const [sample, code] = ["1", "2"].map((serial) => `8123436${serial.padStart(13, "0")}`);
+  const medicine = { name_en: "Splitol", pack_size: "1 bag" };
+  const lines = [{ code: sample, lot: "FIRST1", expiry: EXPIRY, quantity: 10, without_serials: true, medicine }];
+  await call("/v1/goods-in", { lines, delivery_note: "DN-36" });
+  const patient = await hospital.patient("Mistaken");
+  const other = await hospital.patient("Rightful");
+  const { id } = await call("/v1/dispensings", { patient, code, lot: "FIRST1" });
+  const page = await open(t, "/receive/history");
+  await row(page, "DN-36").getByRole("button", { name: "Correct" }).click();
+  await fill(page, { "Whole packs": "6", "Batch of the other packs": "OTHER2", Reason: "Two batches" });
+  await checkScreen(page, "receipt-split");
+  await click(page, "Save");
+  await row(page, /DN-36.*Corrected/).waitFor();
+  await goTo(page, `/patients/${patient}`);
+  await click(page, "Correct the batch");
+  await page.getByRole("dialog").getByRole("textbox").first().fill("other2");
+  await click(page, "Save");
+  await row(page, "OTHER2").waitFor();
+
+  await call("/v1/dispensings/undo", { dispensing: id, code });
+  await page.reload();
+  await click(page, "Enter for another patient");
+  await page.getByRole("dialog").locator("input").first().fill("Rightful");
+  await page.keyboard.press("Enter");
+  await page.getByRole("dialog").getByText("Rightful").first().click();
+  await fill(page, { "Reason for the late entry": "Wrong patient", Quantity: "1" });
+  await page.getByText("Whole packs").click();
+  await click(page, "Save");
+  await click(page, "OK");
+  await goTo(page, `/patients/${other}`);
+  await row(page, /Splitol.*OTHER2/).waitFor();
+});

@@ -5719,6 +5719,8 @@ export interface components {
             event: string;
             /** @description The ID of this dispensing, in hexadecimal. It is unique within the pack. */
             id: string;
+            /** @description The real time, if it was entered later. */
+            late?: components["schemas"]["LateEntry"] | null;
             /** @description Set to `pending` while the validators have no quorum. The node stores the event and retries until they do. */
             ledger?: string | null;
             /** @description The result of the prescription check, in the response to the dispensing itself. */
@@ -8627,6 +8629,11 @@ export interface components {
             reverse?: boolean;
             /** @description The right supplier. */
             supplier?: string | null;
+            /**
+             * @description Takes the receipt off its order, which then expects the goods again.
+             * @default false
+             */
+            without_order?: boolean;
         };
         /** @description A request to set or remove a reorder level. */
         NewReorderLevel: {
@@ -9810,6 +9817,8 @@ export interface components {
             countersigner: string | null;
             /** @description Each changed line before and after. */
             lines: components["schemas"]["ReceiptLine"][][];
+            /** @description The order that the receipt was taken off. */
+            order?: string | null;
             /** @description The reason. */
             reason: string;
             /** @description The person who made it. */
@@ -9878,6 +9887,8 @@ export interface components {
              * @description The whole packs of a counted line. A scanned line can only be set to 0.
              */
             quantity?: number | null;
+            /** @description The batch number of the packs that a smaller `quantity` takes off a counted line. They become a new line. */
+            rest_lot?: string | null;
         };
         /** @description The receipt under which goods arrived. */
         ReceiptReference: {

@@ -1,6 +1,6 @@
 //! Exact prices and amounts.
 
-use medproof_core::coverage::narrow;
+use medproof_lists::plain_price;
 use medproof_platform::api::{invalid, problem::Problem};
 use std::{fmt, num::NonZeroU32};
 
@@ -33,8 +33,7 @@ impl Money {
 
     /// Parses a price that a person typed, also with a Chinese input method.
     pub(crate) fn typed(text: &str) -> Result<Self, Problem> {
-        let digits: String = text.trim().chars().map(|c| if c == '。' { '.' } else { narrow(c) }).collect();
-        Self::parse(&digits).ok_or_else(|| invalid::value("price", text.trim(), "invalid.price"))
+        Self::parse(&plain_price(text)).ok_or_else(|| invalid::value("price", text.trim(), "invalid.price"))
     }
 
     /// Returns the amount in ten-thousandths, if it fits.

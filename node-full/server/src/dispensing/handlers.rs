@@ -15,6 +15,7 @@ use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_pharmacy::{
     domain::{
         action::ActionParams,
+        restrictions::enforcement,
         stock::{counted::types::BatchName, late::LateParams},
     },
     workflows::dispensing::{service, service::counted},
@@ -137,9 +138,9 @@ pub(crate) async fn correct(
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     let caller = member_request(&context)?.caller;
-    Ok(response::json(&block_in_place(|| {
-        service::counted_correction::correct(&app.node, &app.records, caller, &request)
-    })?))
+    let corrected = block_in_place(|| service::counted_correction::correct(&app.node, &app.records, caller, &request))?;
+    enforcement::enforce_now(app.submitter(), caller.member).await;
+    Ok(response::json(&corrected))
 }
 
 /// Corrects the batch of a recorded pack.

@@ -17,6 +17,7 @@ use medproof_pharmacy::{
     domain::stock::late::LateParams,
     workflows::{
         corrections::{pack_size, receipt},
+        dispensing::service::counted,
         goods_in::{service, types::NewDelivery},
     },
 };
@@ -50,6 +51,10 @@ pub(crate) async fn receive(
         Some(late) => service::receive_late(app.submitter(), call, (&delivery, &late), context.language).await?,
         None => service::receive(app.submitter(), call, &delivery, context.language).await?,
     };
+    // The delivery may replace a reversed one, whose patients then get its batch as a possible one.
+    if let Err(error) = block_in_place(|| counted::catch_up(&app.node, &app.records)) {
+        tracing::warn!(code = error.code().as_str(), "patients' records follow in the background");
+    }
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
 }
 

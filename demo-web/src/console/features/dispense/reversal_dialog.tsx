@@ -205,7 +205,7 @@ function Summary({ dispensing }: { dispensing: Dispensing }): ReactNode {
   const name = patient.isError ? t("patientUnavailable") : patient.data && patientName(patient.data);
   return [
     name,
-    formatTime(time),
+    formatTime(dispensing.late?.time_ms ?? time),
     formatUnits(outstanding(dispensing), dispensing.quantity, language),
     printable(staff ?? ""),
   ]

@@ -8,6 +8,7 @@ import type { Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { LATE } from "../../components/late_fields.js";
 import { QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
@@ -33,6 +34,7 @@ async function loadPatientId({ record, record_type: type }: Dispensing): Promise
 export function Dispensings({ source, canCorrect }: { source: Source; canCorrect: boolean }): ReactNode {
   const [t, common, navigate] = [useMessages(MESSAGES), useMessages(COMMON), useNavigate()];
   const reversal = useMessages(REVERSAL_MESSAGES);
+  const late = useMessages(LATE);
   const user = useUser();
   const actions = (["return", "correct"] as const).filter(
     (kind) => user.may(`post /v1/dispensings/${kind}`) && (kind === "return" || canCorrect),
@@ -61,7 +63,12 @@ export function Dispensings({ source, canCorrect }: { source: Source; canCorrect
             hasFilter={false}
             pageSize={10}
             columns={[
-              { title: common("time"), value: ({ time_ms: time }) => formatTime(time), width: 160 },
+              {
+                title: common("time"),
+                value: (row) =>
+                  row.late ? `${formatTime(row.late.time_ms)} · ${late("late")}` : formatTime(row.time_ms),
+                width: 160,
+              },
               { title: t("staff"), value: ({ staff }) => staff },
               {
                 title: common("quantity"),

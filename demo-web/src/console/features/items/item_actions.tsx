@@ -61,7 +61,13 @@ export function ItemActions({ found, name, isCurrent }: { found: Found; name: st
         </Dropdown>
       )}
       {isCorrecting && item && (
-        <CorrectBatchDialog item={item} code={code} name={name} onClose={() => setCorrecting(false)} />
+        <CorrectBatchDialog
+          serial={item.serial ?? ""}
+          bookedLot={item.batch?.lot ?? ""}
+          code={code}
+          name={name}
+          onClose={() => setCorrecting(false)}
+        />
       )}
       {open === "report" ? (
         <ReportDialog

@@ -20,6 +20,7 @@ import type { Source } from "../dispense/api.js";
 import { LateDialog } from "../dispense/late_dialog.js";
 import { REVERSAL_MESSAGES } from "../dispense/messages.js";
 import { type Reversal, ReversalDialog, useReversals } from "../dispense/reversal_dialog.js";
+import { CorrectBatchDialog } from "../items/correct_batch_dialog.js";
 import { updateResource } from "./changes.js";
 import { DispensingLabel } from "./label.js";
 import { MESSAGES } from "./messages.js";
@@ -41,10 +42,13 @@ export function RecordTable({
   const language = useLanguage();
   const reversalsOf = useReversals();
   const mayReverse = reversalsOf(undefined).length > 0;
+  // A box that cannot leave its restricted batch on the ledger is corrected like counted stock.
+  const movesBox = (record: PatientRecord): boolean => TRACE_CODE.test(packOf(record)) && !recallMark(record, recalls);
   const actionsOf = (record: PatientRecord): (Reversal | "correct")[] => {
-    const mayCorrect =
-      ("lot" in (sourceOf(record) ?? {}) || (user.roles.includes("qa") && recallMark(record, recalls))) &&
-      user.may("post /v1/dispensings/correct");
+    const mayCorrect = movesBox(record)
+      ? user.may("post /v1/packs/correct-batch")
+      : ("lot" in (sourceOf(record) ?? {}) || (user.roles.includes("qa") && recallMark(record, recalls))) &&
+        user.may("post /v1/dispensings/correct");
     return [...reversalsOf(productOf(record)), ...(mayCorrect ? (["correct"] as const) : [])];
   };
   const [mistake, setMistake] = useState<PatientRecord>();
@@ -150,14 +154,24 @@ export function RecordTable({
         ]}
       />
       {mistake && <MarkErrorDialog record={mistake} onClose={() => setMistake(undefined)} />}
-      {source && (
-        <ReversalDialog
-          kind={reversed.kind}
-          source={source}
-          recordId={reversed.record.id}
-          medicine={reversed.name}
+      {reversed?.kind === "correct" && movesBox(reversed.record) ? (
+        <CorrectBatchDialog
+          code={packOf(reversed.record)}
+          serial={packOf(reversed.record)}
+          bookedLot={lotOf(reversed.record)}
+          name={reversed.name}
           onClose={() => setReversed(undefined)}
         />
+      ) : (
+        source && (
+          <ReversalDialog
+            kind={reversed.kind}
+            source={source}
+            recordId={reversed.record.id}
+            medicine={reversed.name}
+            onClose={() => setReversed(undefined)}
+          />
+        )
       )}
     </>
   );
@@ -244,3 +258,4 @@ function statusOf(record: PatientRecord): keyof typeof MESSAGES {
 }
 
 const serialOf = (pack: string): string => pack.replace(/^\(01\)\d{14}\(21\)/, "");
+const TRACE_CODE = /^\d{20}$/;

@@ -16,11 +16,12 @@ import { useLocationNames } from "../stock/queries.js";
 
 type Receipt = Schema<"GoodsReceipt">;
 type Line = Schema<"ReceiptLine">;
-type LineValues = Partial<Record<"packs" | "loose" | "price" | "lot" | "expiry", string>>;
+type LineValues = Partial<Record<"packs" | "loose" | "price" | "lot" | "restLot" | "expiry", string>>;
 
 interface Values {
   reason: string;
   supplier?: string;
+  withoutOrder?: boolean;
   lines?: (LineValues | undefined)[];
 }
 
@@ -31,12 +32,13 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
   const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
   const [reverse, setReverse] = useState(false);
   const isReversible = receipt.lines.every(({ action }) => action !== "receive");
-  const submit = ({ reason, supplier, lines }: Values): Promise<unknown> =>
+  const submit = ({ reason, supplier, withoutOrder = false, lines }: Values): Promise<unknown> =>
     api.POST("/v1/goods-in/{number}/correct", {
       params: { path: { number: String(receipt.number) } },
       body: {
         reason,
         reverse,
+        without_order: withoutOrder,
         ...(supplier && supplier !== receipt.supplier && { supplier }),
         lines: receipt.lines.flatMap((line, index) => changeOf(line, index, lines?.[index] ?? {})),
       },
@@ -66,6 +68,11 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
           <Form.Item name="supplier" label={common("supplier")}>
             <Input autoComplete="off" />
           </Form.Item>
+          {receipt.order && isReversible && (
+            <Form.Item name="withoutOrder" valuePropName="checked">
+              <Checkbox>{t("withoutOrder", { order: printable(receipt.order) })}</Checkbox>
+            </Form.Item>
+          )}
           {receipt.lines.map(
             (line, index) =>
               line.action !== "in-stock" && (
@@ -95,13 +102,16 @@ export function useCorrectionTexts({ lines, corrections = [], late }: Receipt): 
   const nameOf = useMedicineNames(lines.map(({ product }) => product));
   const describe = ({ lot, quantity, packs, price }: Line): string =>
     `${lot} ${quantity ? quantityText(quantity, language) : packs} × ${price ?? money("missing")}`;
-  const texts = corrections.flatMap(({ time_ms: time, staff, countersigner, reason, supplier, lines: pairs }) => {
-    const changes = pairs.map((pair) => `${nameOf(pair[0]?.product ?? "")} ${pair.map(describe).join(" → ")}`);
-    const name = [staff, countersigner].filter(Boolean).join(" / ");
-    return [...(supplier ? [supplier.join(" → ")] : []), ...changes].map((change) =>
-      printable(t("history", { time: formatTime(time), name, change, reason })),
-    );
-  });
+  const texts = corrections.flatMap(
+    ({ time_ms: time, staff, countersigner, reason, supplier, order, lines: pairs }) => {
+      const changes = pairs.map((pair) => `${nameOf(pair[0]?.product ?? "")} ${pair.map(describe).join(" → ")}`);
+      if (order) changes.push(t("withoutOrder", { order }));
+      const name = [staff, countersigner].filter(Boolean).join(" / ");
+      return [...(supplier ? [supplier.join(" → ")] : []), ...changes].map((change) =>
+        printable(t("history", { time: formatTime(time), name, change, reason })),
+      );
+    },
+  );
   return late ? [printable(t("late", { time: formatTime(late.time_ms), reason: late.reason })), ...texts] : texts;
 }
 
@@ -116,7 +126,9 @@ function LineFields({ index, line, name, currency }: LineProps): ReactNode {
   const t = useMessages(CORRECTION);
   const money = useMessages(MONEY);
   const common = useMessages(COMMON);
-  const lot = Form.useWatch((values: Values) => values.lines?.[index]?.lot) ?? line.lot;
+  const { lot = line.lot, packs, restLot } = Form.useWatch((values: Values) => values.lines?.[index]) ?? {};
+  const rest = line.packs - Number(typedPrice(packs));
+  const canSplit = line.action === "count" && lot === line.lot && rest > 0 && rest < line.packs;
   const locationName = useLocationNames();
   const label = [name, printable(line.lot), locationName(line.ward)].join(" · ");
   const count = (field: "packs" | "loose"): ReactNode => (
@@ -148,7 +160,12 @@ function LineFields({ index, line, name, currency }: LineProps): ReactNode {
           isRequired={Boolean(line.price)}
         />
       </Flex>
-      {lot !== line.lot && (
+      {canSplit && (
+        <Form.Item name={["lines", index, "restLot"]} label={t("restLot")} extra={t("restHint")}>
+          <Input autoComplete="off" />
+        </Form.Item>
+      )}
+      {(lot !== line.lot || (canSplit && restLot)) && (
         <Form.Item name={["lines", index, "expiry"]} label={common("expiry")} extra={t("batchHint")}>
           <Input type="date" />
         </Form.Item>
@@ -169,9 +186,10 @@ function changeOf(line: Line, index: number, typed: LineValues): Schema<"Receipt
   const [packs, loose, price] = (["packs", "loose", "price"] as const).map((field) =>
     typed[field] === valuesOf(line)[field] ? "" : typedPrice(typed[field]),
   );
-  const { lot, expiry } = typed;
+  const { lot, restLot, expiry } = typed;
   const change = {
     ...(lot && lot !== line.lot && { lot, ...(expiry && { expiry }) }),
+    ...(restLot?.trim() && { rest_lot: restLot, ...(expiry && { expiry }) }),
     ...(packs && { quantity: Number(packs) }),
     ...(loose && { loose_units: Number(loose) }),
     ...(price && { price }),
@@ -198,6 +216,9 @@ export const CORRECTION = defineMessages({
     "请核对包装上的有效期。库存和用药记录将随批号一并更正。",
   ],
   late: ["Late entry: the goods arrived on {time}. Reason: {reason}", "补录：实际到货时间 {time}。原因：{reason}"],
+  withoutOrder: ["These goods were not for order {order}", "本单药品不属于订单 {order}"],
+  restLot: ["Batch of the other packs", "调减部分的实际批号"],
+  restHint: ["Leave it empty if they never arrived.", "调减部分并未到货的，不必填写。"],
   packs: ["Whole packs", "整包装数"],
   loose: ["Loose units", "拆零数"],
   wholeNumber: ["Enter a whole number", "请输入整数"],

@@ -177,6 +177,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
             send={({ reason }) => api.POST("/v1/stock/convert", { body: { product, lot: task.lot ?? "", reason } })}
           >
             <MedicineFacts product={product} />
+            <p>{describe(task, language)}</p>
             <Form.Item
               name="reason"
               label={translate(COMMON.reason, language)}

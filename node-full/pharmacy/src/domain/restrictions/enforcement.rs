@@ -13,6 +13,7 @@ use super::{
         unidentified,
     },
     lookalikes::{self, LookalikeSearch},
+    mixed::MIXES,
     notices,
     publication::{self, Batch},
     restricted::{self, RestrictedLots},
@@ -37,7 +38,7 @@ use medproof_platform::{
 };
 use medproof_rules::body::{RecallReason, Severity, number};
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     time::{Duration, Instant},
 };
 use tokio::{task::block_in_place, time::timeout};
@@ -96,7 +97,7 @@ pub(crate) async fn enforce_letter(submitter: Submitter<'_>, member: MemberId, l
         if is_done {
             lines::publish_letter(submitter, member, &letter.id).await;
         }
-        Ok::<_, Problem>(is_done)
+        Ok::<_, Problem>(is_done && enforce_mixed_boxes(submitter, member).await?)
     })
     .await
 }
@@ -128,13 +129,57 @@ async fn enforce_packs_and_orders(
 async fn enforce_own_packs(submitter: Submitter<'_>, member: MemberId, letter: &RecallLetter) -> Result<bool> {
     let Submitter { node, .. } = submitter;
     let _guard = node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
+    block_packs(submitter, member, &block_in_place(|| recalled_packs(node, member, &letter.id))?).await
+}
+
+/// Blocks the boxes from mixed stock that may be of a recalled batch, and releases those that no longer are.
+async fn enforce_mixed_boxes(submitter: Submitter<'_>, member: MemberId) -> Result<bool> {
+    let Submitter { node, .. } = submitter;
+    let blocked = blocked_boxes(node, member)?;
+    if block_in_place(|| recalled_boxes(node, member))? == blocked {
+        return Ok(true);
+    }
+    let guard = node.db().mutex(NoticeRelease::PENDING.name(), &member).lock_owned().await;
+    let new = Vec::from_iter(&block_in_place(|| recalled_boxes(node, member))? - &blocked);
+    if !block_packs(submitter, member, &new).await? {
+        return Ok(false);
+    }
+    node.db().write(member, |tx| {
+        new.into_iter().try_for_each(|pack| BLOCKED_BOXES.insert(tx, &(member, pack), &()))?;
+        NoticeRelease::PENDING.insert(tx, &member, &String::new())
+    })?;
+    drop(guard);
+    Ok(job::resume_all(node.db(), &NoticeRelease(submitter)).await)
+}
+
+fn blocked_boxes(node: &Node, member: MemberId) -> Result<BTreeSet<PackId>> {
+    BLOCKED_BOXES.under(&node.view(), &member).keys().map(|key| Ok(key?.1)).collect()
+}
+
+fn recalled_boxes(node: &Node, member: MemberId) -> Result<BTreeSet<PackId>> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut products = BTreeSet::new();
+    for key in MIXES.under(&view, &member).keys() {
+        products.extend(links::products(&index, member, &key?.1)?);
+    }
+    let mut packs = BTreeSet::new();
+    for product in &products {
+        for (pack, _) in Usability::new(node, index, member).mixed_boxes(product)? {
+            packs.extend(index.canonical_pack(&pack)?);
+        }
+    }
+    Ok(packs)
+}
+
+/// Quarantines the packs on hand, and marks the dispensed ones. Returns true once the ledger shows both.
+async fn block_packs(submitter: Submitter<'_>, member: MemberId, packs: &[PackId]) -> Result<bool> {
     let mut is_done = true;
-    let packs = block_in_place(|| recalled_packs(node, member, &letter.id))?;
     for packs in packs.chunks(holds::BATCH_SIZE) {
         is_done &= holds::quarantine(submitter, member, packs, Hold::Notice).await?;
     }
     if is_done {
-        publication::mark_serials(submitter, member, &packs).await?;
+        publication::mark_serials(submitter, member, packs).await?;
     }
     Ok(is_done)
 }
@@ -179,6 +224,9 @@ impl Job for NoticeRelease<'_> {
         };
         let is_done = holds::release(self.0, *member, is_pack_recalled).await?;
         publication::unmark_serials(self.0, *member, is_pack_recalled).await?;
+        let mut ended =
+            (&blocked_boxes(node, *member)? - &block_in_place(|| recalled_boxes(node, *member))?).into_iter();
+        node.db().write(*member, |tx| ended.try_for_each(|pack| BLOCKED_BOXES.remove(tx, &(*member, pack))))?;
         for batch in publication::published(node, *member)? {
             if !is_recalled(node, &LedgerIndex::new(&node.view()), &batch)? {
                 publication::withdraw(self.0, &batch).await?;
@@ -219,7 +267,7 @@ async fn enforce_all(submitter: Submitter<'_>, member: MemberId, checked: &mut C
             tracing::error!(code = problem.code(), "the ledger lags behind a recall letter");
         }
     }
-    result
+    result.and(enforce_mixed_boxes(submitter, member).await.map(drop))
 }
 
 /// Quarantines the member's packs of a batch and publishes the recall. Returns true once the ledger shows both.
@@ -315,6 +363,8 @@ fn unquarantined(node: &Node, batch: &Batch) -> Result<Vec<PackId>> {
     holds::unquarantined(&LedgerIndex::new(&node.view()), batch.0, &batch.1, std::slice::from_ref(&batch.2))
 }
 
+/// The boxes from mixed stock that the ledger shows as recalled.
+const BLOCKED_BOXES: Table<(MemberId, PackId), ()> = Table::new("stock-mix-blocked");
 const INTERVAL: Duration = Duration::from_secs(5);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 /// The interval of full checks, which find changes that leave the counts as they were.

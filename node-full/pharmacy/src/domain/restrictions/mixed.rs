@@ -1,17 +1,19 @@
 //! Counted batches whose stock may include another batch, because a receipt was booked under the wrong number.
 //!
 //! Until a count has sorted the two, the other batch's restrictions apply too, and each patient may get either.
+//! A box that was scanned meanwhile shares the other batch's recall, until somebody reads its printed number.
 
 use crate::domain::medicines::service::{links, own::BatchKey};
 use medproof_basics::{
     db::{Readable, Table, Transaction},
     error::Result,
 };
-use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode, ProductCodeScheme};
 use medproof_ledger::index::LedgerIndex;
+use std::collections::BTreeSet;
 
-/// A member, a product, the wrong batch, and the number of the receipt's first journal entry.
-type MixKey = (MemberId, ProductCode, Lot, u64);
+/// A batch, the other batch among its stock, and the first journal entry of that one's receipt, or [`RETURNED`].
+type MixKey = (MemberId, ProductCode, Lot, (Lot, u64));
 
 /// Lists the other batches that were among the stock of `lot` at `time_ms`.
 pub(crate) fn others(
@@ -21,34 +23,70 @@ pub(crate) fn others(
     time_ms: u64,
 ) -> Result<Vec<Lot>> {
     let mut found = Vec::new();
-    if MIXES.under(index.view(), &member).first()?.is_none() {
-        return Ok(found);
-    }
-    for code in links::products(index, member, product)? {
-        for ((_, _, wrong, _), (right, until_ms)) in of_product(index.view(), member, &code)? {
-            found.extend((wrong.is_same(lot) && time_ms <= until_ms && !found.contains(&right)).then_some(right));
-        }
+    for ((_, _, wrong, (right, _)), until_ms) in of_medicine(index, member, product)? {
+        found.extend((wrong.is_same(lot) && time_ms <= until_ms && !found.contains(&right)).then_some(right));
     }
     Ok(found)
 }
 
-pub(crate) fn of_product(
-    rows: &impl Readable,
-    member: MemberId,
-    product: &ProductCode,
-) -> Result<Vec<(MixKey, (Lot, u64))>> {
+/// Lists the batches of a medicine that have ever been among another one's stock.
+pub(super) fn hidden_lots(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode) -> Result<BTreeSet<Lot>> {
+    Ok(of_medicine(index, member, product)?.into_iter().map(|((.., (lot, _)), _)| lot).collect())
+}
+
+pub(crate) fn of_product(rows: &impl Readable, member: MemberId, product: &ProductCode) -> Result<Vec<(MixKey, u64)>> {
     MIXES.under(rows, &(member, product.clone())).collect()
 }
 
 /// Notes that the batch's stock has been sorted.
 pub(crate) fn end(tx: &Transaction<'_>, batch: &BatchKey, time_ms: u64) -> Result {
-    for (key, (right, until_ms)) in MIXES.under(tx, batch).collect::<Result<Vec<_>>>()? {
-        MIXES.insert(tx, &key, &(right, until_ms.min(time_ms)))?;
+    for (key, until_ms) in MIXES.under(tx, batch).collect::<Result<Vec<_>>>()? {
+        MIXES.insert(tx, &key, &until_ms.min(time_ms))?;
     }
     Ok(())
 }
 
+/// Notes that a box may be of the batch `lot`, unless its code names its batch.
+pub(crate) fn add_box(tx: &Transaction<'_>, member: MemberId, pack: &PackId, lot: &Lot) -> Result {
+    let key = ((member, pack.product.clone(), lot.clone()), pack.clone());
+    BOXES.set(tx, &key, has_typed_batch(&pack.product).then_some(&()))
+}
+
+/// Notes that somebody has read the batch `printed` on a box.
+pub(crate) fn settle_box(
+    tx: &Transaction<'_>,
+    index: &LedgerIndex<'_>,
+    (member, pack): (MemberId, &PackId),
+    printed: &Lot,
+) -> Result {
+    let mut others = hidden_lots(index, member, &pack.product)?.into_iter().filter(|lot| !lot.is_same(printed));
+    others.try_for_each(|lot| BOXES.remove(tx, &((member, pack.product.clone(), lot), pack.clone())))
+}
+
+/// Lists the boxes that were scanned under another number, but may be of a batch.
+pub(super) fn boxes(rows: &impl Readable, batch: &BatchKey) -> Result<Vec<PackId>> {
+    BOXES.under(rows, batch).keys().map(|key| Ok(key?.1)).collect()
+}
+
+/// Returns true for a trace code, which names no batch.
+pub(crate) fn has_typed_batch(product: &ProductCode) -> bool {
+    product.scheme() == ProductCodeScheme::China
+}
+
+fn of_medicine(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode) -> Result<Vec<(MixKey, u64)>> {
+    let mut found = Vec::new();
+    if MIXES.under(index.view(), &member).first()?.is_some() {
+        for code in links::products(index, member, product)? {
+            found.extend(of_product(index.view(), member, &code)?);
+        }
+    }
+    Ok(found)
+}
+
 /// The end of a mix that has not been sorted.
 pub(crate) const UNSORTED: u64 = u64::MAX;
-/// The right batch of each receipt, and the time until which its goods were among the wrong one's.
-pub(crate) const MIXES: Table<MixKey, (Lot, u64)> = Table::new("stock-mix");
+/// The source of goods that a patient brought back.
+pub(crate) const RETURNED: u64 = 0;
+/// The time at which each mix ended.
+pub(crate) const MIXES: Table<MixKey, u64> = Table::new("stock-mix");
+const BOXES: Table<(BatchKey, PackId), ()> = Table::new("stock-mix-box");

@@ -24,6 +24,13 @@ pub(crate) fn has_units(rows: &impl Readable, batch: &BatchKey, time_ms: u64) ->
     Ok(later.find(|key| key.as_ref().map_or(true, |(_, _, start)| *start <= time_ms)).transpose()?.is_some())
 }
 
+/// Gives the marks of a batch to the one that its units really are of. Returns true if it has any.
+pub(crate) fn copy_units(tx: &Transaction<'_>, wrong: &BatchKey, right: &BatchKey) -> Result<bool> {
+    let marks = UNITS.under(tx, wrong).keys().collect::<Result<Vec<_>>>()?;
+    marks.iter().try_for_each(|(_, end, start)| mark_units(tx, right.clone(), *start..=*end))?;
+    Ok(!marks.is_empty())
+}
+
 /// Marks a pack until its next release.
 pub(crate) fn mark_pack(tx: &Transaction<'_>, index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result {
     PACKS.insert(tx, &(member, pack.clone()), &index.view().log_size().0)

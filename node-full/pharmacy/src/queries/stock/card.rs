@@ -11,7 +11,13 @@ use crate::{
         prices::costs::RECEIPT_OF_ENTRY,
         stock::{
             counted::{
-                service::{batch::signed, corrections::Correction, journal, restatement::RESTATEMENTS},
+                service::{
+                    batch::signed,
+                    corrections::Correction,
+                    journal,
+                    restatement::RESTATEMENTS,
+                    scanned_boxes::{self, BOX_ENTRIES},
+                },
                 types::{EntryKind, JournalEntry},
             },
             inventory::{
@@ -26,7 +32,6 @@ use crate::{
         handovers::{self, Handover},
         types::SaleKind,
     },
-    workflows::dispensing::service::counted_box::BOX_ENTRIES,
 };
 use medproof_basics::identifiers::product_text;
 use medproof_core::{
@@ -204,10 +209,10 @@ fn entry_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
 /// Returns the entry that took a box from counted stock that is now another medicine's. Otherwise that step changes
 /// nothing on the card, and is left out.
 fn unlinked_entry(book: &StockBook, member: MemberId, pack: PackId) -> Result<Option<u64>, Problem> {
-    let codes = links::products(&book.index(), member, &pack.product)?;
-    let Some(number) = BOX_ENTRIES.get(book.rows(), &(member, pack))? else { return Ok(None) };
-    let first = journal::entry(book.rows(), member, Correction::root(book.rows(), member, number)?)?;
-    Ok(codes.iter().all(|code| product_text(code) != first.product).then_some(first.number))
+    let key = (member, pack);
+    let Some(number) = BOX_ENTRIES.get(book.rows(), &key)? else { return Ok(None) };
+    let first = Correction::root(book.rows(), member, number)?;
+    Ok(scanned_boxes::if_unlinked(&book.index(), &key, first)?.map(|entry| entry.number))
 }
 
 /// Adds the corrected supplier to the papers of a receipt.

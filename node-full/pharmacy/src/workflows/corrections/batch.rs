@@ -7,6 +7,8 @@ use crate::{
         prices::costs::RECEIPT_OF_ENTRY,
         restrictions::{
             boxes,
+            mixed::has_typed_batch,
+            spoiled,
             usability::{Restriction, Usability},
         },
         stock::counted::{
@@ -29,10 +31,11 @@ use crate::{
 use medproof_basics::{caller::Caller, clock::format_day};
 use medproof_core::{
     hash::Digest,
-    identity::{Day, Lot, ProductCode, ProductCodeScheme},
+    identity::{Day, Lot, PackId, ProductCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_rules::body::SiteId;
 use std::collections::BTreeSet;
 
 /// A checked change of one batch number.
@@ -41,6 +44,16 @@ pub(super) struct BatchChange {
     pub(super) wrong: Lot,
     pub(super) right: Lot,
     pub(super) expiry: Day,
+    pub(super) part: Option<Part>,
+}
+
+/// The line that was split off, if the batch's other lines keep their number.
+#[derive(Clone, Copy)]
+pub(super) struct Part {
+    /// Its index in the receipt.
+    pub(super) line: usize,
+    pub(super) site: SiteId,
+    pub(super) units: i64,
 }
 
 impl BatchChange {
@@ -76,7 +89,7 @@ impl BatchChange {
         }
         let expiry =
             known_expiry.or(stated).unwrap_or(Batch::find(&index, &product, &wrong)?.expiry(&index, caller.member)?);
-        Ok(Some(Self { right: known.map_or(typed, |(lot, _)| lot), product, wrong, expiry }))
+        Ok(Some(Self { right: known.map_or(typed, |(lot, _)| lot), product, wrong, expiry, part: None }))
     }
 
     /// Moves the goods of the receipt with this ID and number. The right batch must be on the ledger.
@@ -92,18 +105,17 @@ impl BatchChange {
         let wrong = &Batch::find(&index, &self.product, &self.wrong)?;
         let right = &Batch::find(&index, &self.product, &self.right)?;
         let usability = Usability::new(node, index, member);
-        let is_restricted = usability.is_restricted(&self.product, &self.wrong)?;
+        let is_restricted = spoiled::copy_units(tx, &wrong.key(member), &right.key(member))?
+            || usability.is_restricted(&self.product, &self.wrong)?;
         if is_restricted {
             require_quality_staff(caller, &self.wrong)?;
         }
         own::pin_expiry(tx, &index, &right.key(member), self.expiry)?;
         BY_BATCH.insert(tx, &(member, self.product.clone(), self.right.clone(), number), &())?;
         changes::note(tx, member, &self.product)?;
-        let follow = |pack, is_certain| {
-            batch_correction::follow_receipt(tx, caller, (pack, &self.wrong), (&self.right, self.expiry), is_certain)
-        };
-        for pack in scanned::packs(journal, number, &(self.product.clone(), self.wrong.clone()))? {
-            follow(pack, has_typed_batch(&self.product))?;
+        if self.part.is_none() {
+            let packs = scanned::packs(journal, number, &(self.product.clone(), self.wrong.clone()))?;
+            packs.into_iter().try_for_each(|pack| self.move_pack(journal, caller, pack))?;
         }
         let receipt = &entries_of(journal, id, wrong)?.iter().map(|it| it.number).collect::<BTreeSet<_>>();
         if receipt.is_empty() {
@@ -111,13 +123,13 @@ impl BatchChange {
         }
         require_same_packs(journal, wrong, right)?;
         let reason = &format!("#{number} {} → {} · {reason}", self.wrong.as_str(), self.right.as_str());
-        let mistake = WrongBatch { wrong, right, receipt, is_restricted, reason };
+        let part = self.part.map(|it| (it.site, it.units));
+        let mistake = WrongBatch { wrong, right, receipt, part, is_restricted, reason };
         let moved = mistake.book(journal)?;
-        for (entries, is_certain) in [(&moved.since, moved.is_certain), (&moved.earlier, false)] {
-            for entry in entries {
-                let Some(pack) = restated::box_of(journal, wrong, entry)? else { continue };
-                let is_sample = BY_SAMPLE.get(tx, &(member, pack.clone()))? == Some(number);
-                follow(pack.clone(), (is_certain || is_sample) && has_typed_batch(&pack.product))?;
+        for entry in moved.since.iter().filter(|_| part.is_none()) {
+            let Some(pack) = journal.box_of(entry)? else { continue };
+            if moved.is_certain || BY_SAMPLE.get(tx, &(member, pack.clone()))? == Some(number) {
+                self.move_pack(journal, caller, pack)?;
             }
         }
         restated::relink(journal, wrong, &moved.restated)?;
@@ -127,10 +139,14 @@ impl BatchChange {
         if usability.restrictions(&self.product, &self.wrong)?.contains(&Restriction::Hold) {
             mistake.hold(journal, right)?;
         }
-        if !moved.is_certain && !usability.restrictions(&self.product, &self.right)?.is_empty() {
-            mistake.hold(journal, wrong)?;
-        }
         Ok(())
+    }
+
+    fn move_pack(&self, journal: &JournalWriter<'_>, caller: &Caller, pack: PackId) -> Result<(), Problem> {
+        if !has_typed_batch(&pack.product) {
+            return journal.add_possible_box(pack, &self.right);
+        }
+        batch_correction::follow_receipt(journal.tx, caller, (pack, &self.wrong), (&self.right, self.expiry))
     }
 }
 
@@ -158,9 +174,4 @@ fn require_same_packs(journal: &JournalWriter<'_>, wrong: &Batch, right: &Batch)
         }
         _ => Err(invalid::value("lot", right.lot.as_str(), "invalid.correction-batch")),
     }
-}
-
-/// Returns true for a trace code, which names no batch.
-fn has_typed_batch(product: &ProductCode) -> bool {
-    product.scheme() == ProductCodeScheme::China
 }

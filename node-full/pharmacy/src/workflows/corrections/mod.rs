@@ -2,6 +2,7 @@
 
 mod batch;
 pub mod expiry;
+mod lines;
 pub mod pack_size;
 pub mod receipt;
 mod restated;

@@ -5,6 +5,7 @@
 
 use super::{
     batch::{BatchChange, entries_of},
+    lines::{self, amount, batch, first_counted, refusal, rename},
     scanned::{self, LineReversal},
 };
 use crate::{
@@ -22,7 +23,7 @@ use crate::{
             counted::{
                 service::{
                     Booking,
-                    batch::{Amount, Batch, signed},
+                    batch::{Batch, signed},
                     checked_text,
                     corrections::Correction,
                     delivery_note::{IMPORT_NOTE, NotedBatch},
@@ -40,6 +41,7 @@ use crate::{
         goods_in::{
             service::{
                 costs,
+                execution::packs_id,
                 receipts::{RECEIPTS, of_batch},
             },
             types::{
@@ -48,7 +50,7 @@ use crate::{
         },
     },
 };
-use medproof_basics::{caller::Caller, clock::format_day, code::Code};
+use medproof_basics::{caller::Caller, code::Code};
 use medproof_core::{
     hash::Digest,
     header::UnixMillis,
@@ -92,11 +94,11 @@ pub async fn correct(
     let node = submitter.node;
     let key = (caller.member, number);
     let reason = &checked_text("reason", Some(&new.reason))?.ok_or_else(|| invalid::missing("reason"))?;
-    let found = RECEIPTS.get(&node.view(), &key)?.ok_or_else(|| Problem::new(Code::RequestNotFound))?.receipt;
+    let mut found = RECEIPTS.get(&node.view(), &key)?.ok_or_else(|| Problem::new(Code::RequestNotFound))?.receipt;
     if !found.is_complete {
         return Err(invalid::parameter("number").because("invalid.receipt-incomplete"));
     }
-    let batches = batch_changes(node, caller, &found, new)?;
+    let batches = lines::batch_changes(node, caller, &mut found, new)?;
     for BatchChange { product, right, expiry, .. } in &batches {
         if LedgerIndex::new(&node.view()).lot(product, right)?.is_none() {
             let act = Act::LotRecord(LotRelease { product: product.clone(), lot: right.clone(), expiry: *expiry });
@@ -117,28 +119,6 @@ pub async fn correct(
     Ok(RECEIPTS.require(&node.view(), &key)?.receipt)
 }
 
-fn batch_changes(
-    node: &Node,
-    caller: &Caller,
-    receipt: &GoodsReceipt,
-    new: &NewReceiptCorrection,
-) -> Result<Vec<BatchChange>, Problem> {
-    let mut changes = Vec::<BatchChange>::new();
-    for typed in new.lines.iter().filter(|it| it.lot.is_some() || it.expiry.is_some()) {
-        let Some(line) = receipt.lines.get(typed.line.wrapping_sub(1)) else { continue };
-        let stated = (typed.lot.as_deref().unwrap_or(&line.lot), typed.expiry.as_deref());
-        let Some(change) = BatchChange::new(node, caller, line, stated)? else { continue };
-        changes.retain(|it| (&it.product, &it.wrong, &it.right) != (&change.product, &change.wrong, &change.right));
-        let overlaps =
-            |it: &BatchChange| it.wrong == change.wrong || it.wrong == change.right || it.right == change.wrong;
-        if changes.iter().any(|it| it.product == change.product && overlaps(it)) {
-            return Err(refusal(line, "invalid.receipt-batches"));
-        }
-        changes.push(change);
-    }
-    Ok(changes)
-}
-
 fn commit(
     node: &Node,
     caller: &Caller,
@@ -151,6 +131,14 @@ fn commit(
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Receipt, |journal| {
         let mut stored = RECEIPTS.require(journal.tx, &key)?;
+        // The new batch numbers were checked against the lines as they were.
+        if !batches.is_empty() {
+            if stored.receipt.corrections.len() != found.corrections.len() {
+                return Err(Problem::new(Code::NodeBusy).retry_after_s(1));
+            }
+            stored.receipt.lines.clone_from(&found.lines);
+        }
+        let purchase = purchase.as_ref().filter(|_| stored.receipt.order.is_some());
         let currency = settings::read(journal.tx, member)?.currency;
         let run = Correcting {
             node,
@@ -162,7 +150,7 @@ fn commit(
             currency,
             reason,
         };
-        stored.receipt = run.apply(new, purchase.as_ref())?;
+        stored.receipt = run.apply(new, purchase)?;
         stored.resumed_ms = None;
         Ok(RECEIPTS.insert(journal.tx, &key, &stored)?)
     })?;
@@ -174,7 +162,7 @@ impl Correcting<'_, '_> {
     fn apply(mut self, new: &NewReceiptCorrection, purchase: Option<&Purchase>) -> Result<GoodsReceipt, Problem> {
         let mut receipt = self.corrected(new)?;
         let correction = self.describe(&receipt);
-        if correction.supplier.is_none() && correction.lines.is_empty() {
+        if correction.supplier.is_none() && correction.order.is_none() && correction.lines.is_empty() {
             let is_repeat = receipt.corrections.last().is_some_and(|last| last.reason == self.reason);
             let unchanged = || invalid::parameter("lines").because("invalid.receipt-unchanged");
             return is_repeat.then(|| self.earlier.clone()).ok_or_else(unchanged);
@@ -204,23 +192,39 @@ impl Correcting<'_, '_> {
         if let Some([_, supplier]) = &correction.supplier {
             CORRECTED_SUPPLIERS.insert(self.journal.tx, &(member, self.id), supplier)?;
         }
+        if let Some(purchase) = purchase.filter(|_| correction.order.is_some()) {
+            self.take_off_order(&receipt, purchase)?;
+        }
         receipt.corrections.push(correction);
         Ok(receipt)
+    }
+
+    /// Makes the receipt's goods outstanding again.
+    fn take_off_order(&self, receipt: &GoodsReceipt, purchase: &Purchase) -> Result<(), Problem> {
+        let mut goods = purchase.unlink_packs(self.journal.tx, &packs_id(self.caller.member, &self.id))?;
+        for line in &receipt.lines {
+            match line.action {
+                ReceiptAction::Count => *goods.entry(names::product(&line.product)?).or_default() += signed(line.packs),
+                ReceiptAction::Receive => return Err(refusal(line, "invalid.receipt-serials")),
+                _ => {}
+            }
+        }
+        goods.into_iter().try_for_each(|(product, packs)| purchase.book_correction(self.journal.tx, (product, -packs)))
     }
 
     /// Returns the receipt with the requested values.
     fn corrected(&self, new: &NewReceiptCorrection) -> Result<GoodsReceipt, Problem> {
         let mut receipt = self.earlier.clone();
         receipt.supplier = checked_text("supplier", new.supplier.as_deref())?.or(receipt.supplier);
+        receipt.order = receipt.order.filter(|_| !new.without_order);
         let is_received = |line: &&mut ReceiptLine| line.action != ReceiptAction::InStock;
         let mut prices = BTreeMap::new();
         let mut seen = BTreeSet::new();
-        for ReceiptLineChange { line: number, quantity, loose_units, price, .. } in &new.lines {
+        for typed @ ReceiptLineChange { line: number, price, .. } in &new.lines {
             let line = receipt.lines.get_mut(number.wrapping_sub(1)).filter(is_received);
             let line = line.filter(|_| seen.insert(number) && !new.reverse);
             let line = line.ok_or_else(|| invalid::value("line", &number.to_string(), "invalid.receipt-line"))?;
-            let (packs, loose) = amount(line);
-            self.set_amount(line, (quantity.map_or(packs, u64::from), loose_units.map_or(loose, u64::from)))?;
+            lines::set_amount(line, lines::typed_amount(line, typed), self.contents(line)?)?;
             if let Some(price) = price {
                 let price = Price::new(Money::typed(price)?, &self.currency, None).price;
                 if *prices.entry(batch(line)?).or_insert_with(|| price.clone()) != price {
@@ -231,7 +235,7 @@ impl Correcting<'_, '_> {
         let currency = receipt.currency.clone().unwrap_or_else(|| self.currency.clone());
         for line in receipt.lines.iter_mut().filter(is_received) {
             if new.reverse {
-                self.set_amount(line, (0, 0))?;
+                lines::set_amount(line, (0, 0), self.contents(line)?)?;
             }
             let Some(price) = prices.get(&batch(line)?) else { continue };
             if currency != self.currency || (line.expiry.is_none() && line.action != ReceiptAction::Count) {
@@ -242,20 +246,6 @@ impl Correcting<'_, '_> {
         self.batches.iter().try_for_each(|change| rename(&mut receipt, change).map(drop))?;
         costs::add_amounts(&mut receipt, currency);
         Ok(receipt)
-    }
-
-    fn set_amount(&self, line: &mut ReceiptLine, (packs, loose): (u64, u64)) -> Result<(), Problem> {
-        if (packs, loose) == amount(line) {
-            return Ok(());
-        }
-        if line.action != ReceiptAction::Count && (line.action, packs, loose) != (ReceiptAction::Record, 0, 0) {
-            return Err(refusal(line, "invalid.receipt-serials"));
-        }
-        let contents = self.contents(line)?;
-        let units = if (packs, loose) == (0, 0) { 0 } else { Amount { packs, loose }.units(contents)? };
-        line.packs = packs;
-        line.quantity = Some(contents.quantity(units));
-        Ok(())
     }
 
     fn describe(&self, receipt: &GoodsReceipt) -> ReceiptCorrection {
@@ -270,6 +260,7 @@ impl Correcting<'_, '_> {
             countersigner: countersigner::current(),
             reason: self.reason.to_owned(),
             supplier: (self.earlier.supplier != receipt.supplier).then_some(suppliers),
+            order: self.earlier.order.clone().filter(|_| receipt.order.is_none()),
             lines: changed.map(|(before, after)| [before.clone(), after.clone()]).collect(),
         }
     }
@@ -329,7 +320,7 @@ impl Correcting<'_, '_> {
 
     fn noted<'n>(&'n self, line: &ReceiptLine, (product, lot): (&'n ProductCode, &'n Lot)) -> Option<NotedBatch<'n>> {
         let is_counted = line.action == ReceiptAction::Count;
-        let site = is_counted.then(|| line.ward.map_or_else(|| location::store(self.node), SiteId));
+        let site = is_counted.then(|| lines::site(self.node, line));
         Some(NotedBatch {
             member: self.caller.member,
             note: self.earlier.delivery_note.as_ref()?,
@@ -368,7 +359,7 @@ impl Correcting<'_, '_> {
         let [_, line] = lines;
         let (product, lot) = &batch(line)?;
         let batch = Batch::find(&self.journal.index, product, lot)?;
-        let site = line.ward.map_or_else(|| location::store(self.node), SiteId);
+        let site = lines::site(self.node, line);
         let original = entries_of(self.journal, self.id, &batch)?.into_iter().find(|entry| entry.site == site.0);
         let original = original.ok_or_else(|| refusal(line, "invalid.receipt-old"))?;
         let size = self.contents(line)?.size();
@@ -410,41 +401,4 @@ impl Correcting<'_, '_> {
         let (product, lot) = batch(line)?;
         Ok(own::batch_contents(self.journal.tx, &self.journal.index, &(self.caller.member, product, lot))?)
     }
-}
-
-/// Gives the lines of a batch their new number, and returns them.
-fn rename(receipt: &mut GoodsReceipt, change: &BatchChange) -> Result<Vec<ReceiptLine>, Problem> {
-    let mut renamed = Vec::new();
-    for line in
-        receipt.lines.iter_mut().filter(|it| it.lot == change.wrong.as_str() && it.action != ReceiptAction::InStock)
-    {
-        if names::product(&line.product)? == change.product {
-            line.lot = change.right.as_str().into();
-            line.expiry = Some(format_day(change.expiry));
-            renamed.push(line.clone());
-        }
-    }
-    Ok(renamed)
-}
-
-/// Returns a line's packs and further base units. Unlike its base units, they survive a corrected pack size.
-fn amount(line: &ReceiptLine) -> (u64, u64) {
-    let loose =
-        line.quantity.as_ref().map(|it| it.value.unsigned_abs().saturating_sub(line.packs * it.contents.size()));
-    (line.packs, loose.unwrap_or(0))
-}
-
-fn batch(line: &ReceiptLine) -> Result<(ProductCode, Lot), Problem> {
-    Ok((names::product(&line.product)?, names::lot(&line.lot)?))
-}
-
-/// Finds the receipt's first line with counted stock of the same batch as `line`, and in a list of the same location.
-fn first_counted<'a>(receipt: &'a GoodsReceipt, line: &ReceiptLine) -> Option<&'a ReceiptLine> {
-    let mut counted = receipt.lines.iter().filter(|it| it.action == ReceiptAction::Count && amount(it) != (0, 0));
-    let is_list = receipt.delivery_note.as_deref() == Some(IMPORT_NOTE);
-    counted.find(|it| it.lot == line.lot && it.product == line.product && (!is_list || it.ward == line.ward))
-}
-
-fn refusal(line: &ReceiptLine, cause: &'static str) -> Problem {
-    invalid::value("lines", &line.lot, cause)
 }

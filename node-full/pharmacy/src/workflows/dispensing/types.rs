@@ -3,6 +3,7 @@
 use crate::domain::{
     medicines::types::quantity::{Quantity, RequestedQuantity},
     prescriptions::types::PrescriptionCheck,
+    stock::late::LateEntry,
 };
 use medproof_platform::api::warning::Warning;
 use schemars::JsonSchema;
@@ -161,6 +162,9 @@ pub struct DispensingRecord {
     /// The booking, if it was from stock without serials.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counted: Option<CountedDispensing>,
+    /// The real time, if it was entered later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<LateEntry>,
     /// The result of the prescription check, in the response to the dispensing itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prescription_check: Option<PrescriptionCheck>,

@@ -244,6 +244,9 @@ pub struct NewReceiptCorrection {
     /// True sets the quantity of every line to zero.
     #[serde(default)]
     pub reverse: bool,
+    /// Takes the receipt off its order, which then expects the goods again.
+    #[serde(default)]
+    pub without_order: bool,
     /// The right supplier.
     pub supplier: Option<String>,
     /// The lines to change.
@@ -260,6 +263,8 @@ pub struct ReceiptLineChange {
     pub line: usize,
     /// The batch number. It applies to all lines of the batch.
     pub lot: Option<String>,
+    /// The batch number of the packs that a smaller `quantity` takes off a counted line. They become a new line.
+    pub rest_lot: Option<String>,
     /// The expiry date of a new batch number, `YYYY-MM-DD`. Defaults to the line's.
     pub expiry: Option<String>,
     /// The whole packs of a counted line. A scanned line can only be set to 0.
@@ -284,6 +289,9 @@ pub struct ReceiptCorrection {
     pub reason: String,
     /// The supplier before and after, if it changed.
     pub supplier: Option<[String; 2]>,
+    /// The order that the receipt was taken off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<String>,
     /// Each changed line before and after.
     pub lines: Vec<[ReceiptLine; 2]>,
 }

@@ -6,12 +6,12 @@
 //!
 //! A pack can move into a recalled batch, but never out of a restricted one.
 
-use super::{counted, counted_box::BOX_ENTRIES, scanned_pack, sync};
+use super::{counted, scanned_pack, sync};
 use crate::{
     domain::{
         controlled,
         medicines::service::{changes, links, own},
-        restrictions::{enforcement, notices, usability::Usability},
+        restrictions::{enforcement, mixed, notices, usability::Usability},
         scanned,
         stock::{
             counted::{
@@ -21,6 +21,7 @@ use crate::{
                     corrections::Correction,
                     journal::{self, BATCH_ENTRIES},
                     scan,
+                    scanned_boxes::{self, BOX_ENTRIES},
                     writer::{self, Booking, JournalWriter},
                 },
                 types::{EntryKind, JournalEntry},
@@ -80,9 +81,9 @@ pub struct Intent {
     expiry: u32,
     subject: String,
     staff: Vec<StaffRole>,
-    /// Set if the pack's receipt was corrected: whether the pack is certainly of the right batch.
+    /// Whether the pack follows its corrected receipt.
     #[serde(default)]
-    is_certain: Option<bool>,
+    follows_receipt: bool,
     /// The batch that the pack leaves.
     #[serde(default)]
     wrong: Option<String>,
@@ -94,7 +95,6 @@ pub(crate) fn follow_receipt(
     caller: &Caller,
     (pack, wrong): (PackId, &Lot),
     (lot, expiry): (&Lot, Day),
-    is_certain: bool,
 ) -> Result<(), Problem> {
     let call = actor::ensure_request_id(MemberRequest { caller, role: None, id: Digest::ZERO })?;
     RequestActor::insert(tx, &call, false)?;
@@ -104,7 +104,7 @@ pub(crate) fn follow_receipt(
         expiry: expiry.0,
         subject,
         staff,
-        is_certain: Some(is_certain),
+        follows_receipt: true,
         wrong: Some(wrong.as_str().to_owned()),
     };
     Ok(BatchCorrection::PENDING.insert(tx, &(caller.member, pack, call.id), &intent)?)
@@ -182,7 +182,7 @@ fn plan(
         expiry: expiry.0,
         subject,
         staff,
-        is_certain: None,
+        follows_receipt: false,
         wrong: Some(wrong.as_str().to_owned()),
     })
 }
@@ -193,11 +193,11 @@ pub(crate) fn is_from_other_medicine(
     member: MemberId,
     pack: &PackId,
 ) -> Result<bool, Problem> {
-    let Some(number) = BOX_ENTRIES.get(index.view(), &(member, pack.clone()))? else { return Ok(false) };
-    let taken = journal::entry(index.view(), member, number)?;
+    let key = (member, pack.clone());
+    let Some(number) = BOX_ENTRIES.get(index.view(), &key)? else { return Ok(false) };
+    let Some(taken) = scanned_boxes::if_unlinked(index, &key, number)? else { return Ok(false) };
     let lot = names::lot(&taken.lot)?;
-    Ok(index.lot_of(pack)?.is_some_and(|it| it.lot.is_same(&lot))
-        && !links::products(index, member, &pack.product)?.contains(&names::product(&taken.product)?))
+    Ok(index.lot_of(pack)?.is_some_and(|it| it.lot.is_same(&lot)))
 }
 
 /// Finds a batch's spelling and expiry date under any code of the medicine.
@@ -261,22 +261,18 @@ impl Job for BatchCorrection<'_> {
             Caller { subject: intent.subject.clone(), member: *member, staff: intent.staff.clone(), purpose: None };
         let node = self.submitter.node;
         let right = &names::lot(&intent.lot)?;
-        let revise = |batches| block_in_place(|| sync::revise_records(node, self.records, &caller, pack, batches));
         let Some(wrong) = &LedgerIndex::new(&node.view()).lot_of(pack)? else {
             return Ok(Some(Err(Problem::new(Rule::PackAbsent))));
         };
-        if intent.is_certain == Some(false) {
-            revise((right, None))?;
-        } else if let Err(problem) =
-            self.send(MemberRequest { caller: &caller, role: None, id: *id }, pack, intent).await
-        {
+        if let Err(problem) = self.send(MemberRequest { caller: &caller, role: None, id: *id }, pack, intent).await {
             if problem.is_server_error() {
                 return Err(problem);
             }
-            if intent.is_certain.is_none() {
+            if !intent.follows_receipt {
                 return Ok(Some(Err(problem)));
             }
-            revise((&wrong.lot, Some((right, Day(intent.expiry)))))?;
+            let batches = (&wrong.lot, Some((right, Day(intent.expiry))));
+            block_in_place(|| sync::revise_records(node, self.records, &caller, pack, batches))?;
         }
         Ok(Some(Ok(intent.clone())))
     }
@@ -295,6 +291,9 @@ impl Job for BatchCorrection<'_> {
                 writer::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
                     if !journal.index.lot_of(pack)?.is_some_and(|it| it.lot.is_same(&lot)) {
                         return Ok(());
+                    }
+                    if !intent.follows_receipt {
+                        mixed::settle_box(tx, &journal.index, (*member, pack), &lot)?;
                     }
                     rebook(journal, pack, &lot)?;
                     let Some(wrong) = &intent.wrong else { return Ok(()) };

@@ -5,7 +5,7 @@
 //!                                                        └─ after a crash: [`catch_up`] writes the record
 //! ```
 
-use super::{Handout, admission::Goods, record::Given, returns, sync};
+use super::{Handout, admission::Goods, counted_box::Identification, record::Given, returns, sync};
 use crate::domain::{
     restrictions::{boxes, usability::Usability},
     stock::{counted::service::returned_boxes, late},
@@ -32,7 +32,7 @@ use crate::{
     workflows::dispensing::types::{CountedDispensing, DispensingList, DispensingRecord},
 };
 use medproof_basics::{
-    caller::Caller,
+    caller::{Caller, StaffRole},
     code::Code,
     error::NodeError,
     keyring::{from_hex, to_hex},
@@ -46,6 +46,7 @@ use medproof_core::{
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{invalid, problem::Problem, warning::Warning},
+    job::Job,
     permission,
     submit::{actor, actor::RequestActor, call::MemberRequest},
 };
@@ -59,6 +60,17 @@ pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeErr
     for dispensing in journal::with_record_due(&node.view())? {
         let updated = update_record(node, records, &dispensing);
         done = done.and(updated.map(drop).map_err(|error| NodeError::new(error.known().unwrap_or(Code::NodeStore))));
+    }
+    for row in bulk::mixes::BOX_RECORDS_DUE.all(&node.view()) {
+        let (key, subject) = row?;
+        let (member, pack, lot) = &key;
+        if !Identification::PENDING.contains(&node.view(), &(*member, pack.clone()))? {
+            let caller = Caller { subject, member: *member, staff: vec![StaffRole::Pharmacist], purpose: None };
+            let revised = sync::revise_records(node, records, &caller, pack, (lot, None));
+            done = done.and(
+                revised.and_then(|()| node.db().write(*member, |tx| bulk::mixes::BOX_RECORDS_DUE.remove(tx, &key))),
+            );
+        }
     }
     done
 }
@@ -315,6 +327,7 @@ pub(super) fn response(
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),
         counted: Some(CountedDispensing { entry: entry.number, site: entry.site, shortfall: dispensing.shortfall }),
+        late: late::LATE_REQUESTS.get(&view, &(MemberId(dispensing.member), Digest(dispensing.id)))?,
         prescription_check: None,
     })
 }

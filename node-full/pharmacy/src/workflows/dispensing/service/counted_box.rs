@@ -12,7 +12,7 @@ use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
         restrictions::{
-            stock_holds,
+            mixed, stock_holds,
             usability::{Purpose, Restriction, Usability},
         },
         stock::{
@@ -22,6 +22,7 @@ use crate::{
                     corrections::Moment,
                     dispensing as journal,
                     scan::{self, CountedBox, NamedBatch},
+                    scanned_boxes::BOX_ENTRIES,
                     writer::{self, Booking, JournalWriter},
                 },
                 types::{EntryDetails, EntryKind},
@@ -182,6 +183,10 @@ fn begin(
         let entry =
             journal.append(EntryKind::Receipt, batch, site, -signed(stock.contents.size()), serial_details(pack))?;
         BOX_ENTRIES.insert(journal.tx, &key, &entry)?;
+        let time_ms = handout.late.map_or(journal.now.0, |late| late.time_ms);
+        for other in mixed::others(&journal.index, member, (&batch.product, &batch.lot), time_ms)? {
+            mixed::add_box(journal.tx, member, pack, &other)?;
+        }
         Ok(Identification::PENDING.insert(journal.tx, &key, &intent)?)
     })?;
     Ok(None)
@@ -276,6 +281,7 @@ fn dispense_late(handout: &Handout<'_>, key: &(MemberId, PackId)) -> Result<Opti
         record: record.map(|record| record.to_string()),
         record_type: record.map_or(Ok(None), |record| records.record_type(record))?.map(|kind| kind.name().to_owned()),
         counted: None,
+        late: handout.late.cloned(),
         prescription_check: None,
     }))
 }
@@ -420,9 +426,6 @@ fn put_back(journal: &mut JournalWriter<'_>, pack: &PackId, intent: &Intent) -> 
 fn serial_details(pack: &PackId) -> EntryDetails {
     EntryDetails { serial: Some(pack.serial.as_str().to_owned()), ..EntryDetails::default() }
 }
-
-/// The number of the journal entry that took each box out of the counted stock.
-pub(crate) const BOX_ENTRIES: Table<(MemberId, PackId), u64> = Table::new("counted-box");
 
 /// The time that the counter waits for the ledger.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);

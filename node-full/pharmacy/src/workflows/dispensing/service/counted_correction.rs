@@ -6,12 +6,13 @@ use super::{batch_correction, counted, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::{changes, links, own},
-        restrictions::{notices, spoiled, usability::Usability},
+        restrictions::{mixed, notices, spoiled, usability::Usability},
         stock::counted::{
             service::{
                 Booking,
                 batch::Batch,
                 checked_text,
+                corrections::Moment,
                 dispensing::Dispensing,
                 returned_boxes, reversal,
                 writer::{self, JournalWriter},
@@ -63,7 +64,7 @@ pub fn correct(
         }
         let right = received_batch(journal, &wrong, &lot)?;
         if Usability::new(node, journal.index, member).is_restricted(&wrong.product, &wrong.lot)?
-            || spoiled::has_units(journal.tx, &wrong.key(member), entry.time_ms)?
+            || spoiled::has_units(journal.tx, &wrong.key(member), Moment::time_of(journal.tx, member, &entry)?)?
         {
             require_quality_staff(caller, &wrong.lot)?;
             dispensing.possible_lots.insert(wrong.lot.as_str().to_owned());
@@ -106,6 +107,7 @@ pub(crate) fn require_quality_staff(caller: &Caller, lot: &Lot) -> Result<(), Pr
 }
 
 /// Corrects the records and the counted stock of a pack that cannot leave its restricted batch on the ledger.
+/// A box from mixed stock loses the recall of any other batch.
 fn correct_pack(
     node: &Node,
     records: &PatientRecordStore,
@@ -119,8 +121,10 @@ fn correct_pack(
     let items = items::affected_by(&history::act_at(&index, event)?);
     let [CanonicalItem::Pack(pack)] = items.as_slice() else { return Err(refusal()) };
     let wrong = index.lot_of(pack)?.ok_or_else(refusal)?.lot;
+    let usability = Usability::new(node, index, caller.member);
+    let is_mixed = usability.mixed_boxes(&pack.product)?.iter().any(|(other, _)| other == pack);
     if own::batch_recorder(&index, &pack.product, &wrong)?.is_none()
-        || Usability::new(node, index, caller.member).restrictions(&pack.product, &wrong)?.is_empty()
+        || (!is_mixed && usability.restrictions(&pack.product, &wrong)?.is_empty())
     {
         return Err(refusal());
     }
@@ -132,6 +136,7 @@ fn correct_pack(
     let booking = Booking { member: caller.member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Receipt, |journal| {
         changes::note(journal.tx, caller.member, &pack.product)?;
+        mixed::settle_box(journal.tx, &index, (caller.member, pack), &right)?;
         batch_correction::rebook(journal, pack, &right)
     })?;
     Ok(DispensingRecord { record: None, record_type: None, ..super::completed(node, records, pack, id)? })

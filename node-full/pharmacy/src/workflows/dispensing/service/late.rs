@@ -35,8 +35,11 @@ use medproof_basics::{
     identifiers::product_text,
 };
 use medproof_core::{
+    event::EventKind,
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
+    leaf::State,
+    log::LeafIndex,
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::{
@@ -44,10 +47,10 @@ use medproof_platform::{
     history,
 };
 use medproof_rules::{
-    Rule,
+    RefusedObjectKind, Rule,
     body::{Act, SiteId, number},
 };
-use std::num::NonZeroU16;
+use std::{collections::BTreeMap, num::NonZeroU16};
 use tokio::task::block_in_place;
 
 impl Handout<'_> {
@@ -113,7 +116,8 @@ impl Handout<'_> {
         if was_recalled(usability, index, (member, &batch), late.time_ms)? {
             return Err(Problem::new(Code::NodeNoticeRecalled));
         }
-        Ok(())
+        let past = ledger_state(&index, (member, &batch), late.time_ms)?;
+        past.map_or(Ok(()), |state| Err(Problem::new(Rule::State(state, RefusedObjectKind::Lot))))
     }
 }
 
@@ -205,5 +209,42 @@ fn was_recalled(
     Ok(false)
 }
 
+/// Returns the restriction that the ledger had on a batch or its medicine at `time_ms`.
+fn ledger_state(
+    index: &LedgerIndex<'_>,
+    (member, batch): (MemberId, &Batch),
+    time_ms: u64,
+) -> Result<Option<State>, NodeError> {
+    let codes = links::products(index, member, &batch.product)?;
+    let changes = BTreeMap::from(STATE_CHANGES);
+    let mut states = BTreeMap::new();
+    for at in index.of_kinds_since(&STATE_CHANGES.map(|(kind, _)| kind), LeafIndex(0), usize::MAX)? {
+        let act = history::act_at(index, at)?;
+        if let Some((product, lot)) = history::product_and_lot(&act)
+            && codes.contains(product)
+            && lot.is_none_or(|lot| lot.is_same(&batch.lot))
+            && history::block_time(index, at)?.0 <= time_ms
+        {
+            states.insert((product.clone(), lot.cloned()), changes.get(&act.kind()).copied());
+        }
+    }
+    Ok(states.into_values().flatten().find(|state| *state != State::Active))
+}
+
+/// The state in which each kind of event leaves a lot or a product.
+const STATE_CHANGES: [(EventKind, State); 12] = [
+    (number::PRODUCT_WITHDRAW, State::Withdrawn),
+    (number::PRODUCT_RECALL, State::Recalled),
+    (number::PRODUCT_RECALL_REASON, State::Recalled),
+    (number::PRODUCT_LIFT, State::Active),
+    (number::LOT_QUARANTINE, State::Quarantined),
+    (number::LOT_RELEASE_QUARANTINE, State::Active),
+    (number::LOT_LOCK, State::Locked),
+    (number::LOT_UNLOCK, State::Quarantined),
+    (number::LOT_WITHDRAW, State::Withdrawn),
+    (number::LOT_RECALL, State::Recalled),
+    (number::LOT_RECALL_REASON, State::Recalled),
+    (number::LOT_LIFT, State::Quarantined),
+];
 /// The warnings of each late entry, so that a retry gets the same.
 const FINDINGS: Table<(MemberId, Digest), Json<Vec<Warning>>> = Table::new("late-finding");

@@ -42,7 +42,7 @@ use crate::{
                 types::BatchName,
             },
             handover,
-            late::LateEntry,
+            late::{LATE_REQUESTS, LateEntry},
         },
     },
     workflows::{
@@ -345,6 +345,7 @@ fn response(
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),
         counted: None,
+        late: LATE_REQUESTS.get(&node.view(), &(dispensing.head.member, dispensing.id))?,
         prescription_check: None,
     })
 }

@@ -244,7 +244,7 @@ impl<'a> Receiving<'a> {
         let goods = ordered_goods(&stored.receipt)?;
         if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
             purchase.book_receipt(tx, &request, &goods, progress.override_reason.as_deref())?;
-            purchase.link_packs(tx, &step_id(member, &request, b"packs"), std::mem::take(&mut stored.ordered_packs))?;
+            purchase.link_packs(tx, &packs_id(member, &request), std::mem::take(&mut stored.ordered_packs))?;
         }
         for (error, reason) in &plan.overridden {
             record_objection(tx, self.submitter.node, member, error, reason.clone())?;
@@ -273,6 +273,11 @@ fn ordered_goods(receipt: &GoodsReceipt) -> Result<Vec<(ProductCode, u32)>, Prob
     lines
         .map(|line| Ok((names::product(&line.product)?, u32::try_from(line.packs).map_err(|_| parameter("quantity"))?)))
         .collect()
+}
+
+/// Returns the ID under which an order lists the scanned packs of a receipt.
+pub(crate) fn packs_id(member: MemberId, request: &Digest) -> Digest {
+    step_id(member, request, b"packs")
 }
 
 fn step_id(member: MemberId, request: &Digest, content: &[u8]) -> Digest {

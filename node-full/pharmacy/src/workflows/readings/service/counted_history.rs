@@ -1,7 +1,7 @@
 //! Follows the counted stock of a batch from a monitored location through the journal.
 //!
 //! Counted units have no identity. So all units at a location share the past of any that were moved there, until that
-//! location has none left.
+//! location has none left. Late entries and corrections count at the time when the goods really moved.
 
 use super::{
     counted,
@@ -14,7 +14,9 @@ use crate::{
         stock::counted::{
             service::{
                 batch::{Batch, signed},
+                corrections::Moment,
                 journal::{self, BATCH_ENTRIES},
+                restatement::without_cancelled,
             },
             types::{EntryKind, JournalEntry},
         },
@@ -61,20 +63,20 @@ impl<'a> BatchHistory<'a> {
         monitored: SiteId,
         extent: &'a Periods,
     ) -> Result<Self> {
-        let since_ms = extent.start_ms().unwrap_or(0);
-        let numbers = BATCH_ENTRIES.under(rows, &batch.key(member)).descending().keys();
-        let entries = numbers.map(|key| journal::entry(rows, member, key?.3));
-        let newest_first = entries
-            .take_while(|entry| entry.as_ref().map_or(true, |entry| entry.time_ms >= since_ms))
-            .collect::<Result<Vec<_>>>()?;
-        let was_there = match newest_first.iter().rfind(|entry| entry.site == monitored.0) {
-            Some(first) => signed(first.balance) > first.change,
-            None => batch.sites(rows, member)?.contains(&monitored),
-        };
+        let entries = timeline(rows, (member, batch), extent.start_ms().unwrap_or(0))?;
+        let contents = own::batch_contents(rows, index, &batch.key(member))?;
+        let mut balances = HashMap::new();
+        for site in batch.sites(rows, member)? {
+            balances.insert(site.0, signed(batch.stock(rows, index, member, site)?.units));
+        }
+        for entry in &entries {
+            *balances.entry(entry.site).or_default() -= entry.units_at(contents.size());
+        }
+        let was_there = balances.get(&monitored.0).is_some_and(|units| *units > 0);
         let mut history = Self {
             member,
             batch,
-            contents: own::batch_contents(rows, index, &batch.key(member))?,
+            contents,
             monitored,
             extent,
             stays: was_there.then(|| (monitored.0, Periods::always())).into_iter().collect(),
@@ -83,15 +85,18 @@ impl<'a> BatchHistory<'a> {
             dispensings: HashMap::new(),
             departures: Vec::new(),
         };
-        for entry in newest_first.iter().rev() {
-            let change = entry
-                .units
-                .map_or_else(|| entry.change.saturating_mul(signed(history.contents.size())), |units| units.change);
+        for entry in &entries {
+            let change = entry.units_at(contents.size());
+            let balance = balances.entry(entry.site).or_default();
+            *balance += change;
             if change > 0 {
                 history.arrive(entry, change.unsigned_abs());
-            } else {
-                history.depart(entry, change.unsigned_abs());
+                continue;
             }
+            if *balance < 0 {
+                history.arrive(&JournalEntry { kind: EntryKind::Adjustment, ..entry.clone() }, 0);
+            }
+            history.depart(entry, change.unsigned_abs(), *balance == 0);
         }
         Ok(history)
     }
@@ -130,7 +135,7 @@ impl<'a> BatchHistory<'a> {
             .collect();
     }
 
-    fn depart(&mut self, entry: &JournalEntry, units: u64) {
+    fn depart(&mut self, entry: &JournalEntry, units: u64, is_last: bool) {
         // A box whose batch was corrected may have come from any location of its true batch.
         let is_corrected = entry.details.reason.as_deref() == Some(BATCH_CORRECTED);
         let stays = if is_corrected {
@@ -138,7 +143,7 @@ impl<'a> BatchHistory<'a> {
         } else {
             self.stays_until(entry.site, entry.time_ms)
         };
-        if entry.balance == 0 {
+        if is_last {
             self.ended_stays = self.ended_stays.union(&stays);
             self.stays.remove(&entry.site);
         }
@@ -166,4 +171,19 @@ impl<'a> BatchHistory<'a> {
         let stays = self.stays.get(&site).into_iter().flat_map(|stays| stays.within(0..end_ms));
         self.extent.intersection(&stays.collect())
     }
+}
+
+/// Lists the entries whose goods have moved since `since_ms`, with their real times and in that order.
+fn timeline(rows: &impl Readable, (member, batch): (MemberId, &Batch), since_ms: u64) -> Result<Vec<JournalEntry>> {
+    let numbers = BATCH_ENTRIES.under(rows, &batch.key(member)).descending().keys();
+    let booked = numbers.map(|key| journal::entry(rows, member, key?.3));
+    let newest_first: Vec<_> =
+        booked.take_while(|entry| entry.as_ref().map_or(true, |it| it.time_ms >= since_ms)).collect();
+    let mut entries = without_cancelled(rows, member, newest_first.into_iter().rev())?;
+    for entry in &mut entries {
+        entry.time_ms = Moment::time_of(rows, member, entry)?;
+    }
+    entries.retain(|entry| entry.time_ms >= since_ms);
+    entries.sort_by_key(|entry| entry.time_ms);
+    Ok(entries)
 }

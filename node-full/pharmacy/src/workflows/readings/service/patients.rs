@@ -31,7 +31,7 @@ use jiff::{Timestamp, civil::Date};
 use medproof_basics::{alert::Alert, caller::Caller, clock::format_day, code::Code};
 use medproof_core::{
     header::UnixMillis,
-    identity::{MemberId, PackId},
+    identity::{Lot, MemberId, PackId, Serial},
 };
 use medproof_ledger::node::Node;
 use medproof_platform::api::{names, problem::Problem};
@@ -84,17 +84,36 @@ pub fn recipients(
     let finder = &MedicineFinder::new(search.book.index(), caller.member);
     let mut selections = Vec::new();
     for batch in &batches {
-        let unaffected = search.unaffected_dispensings(batch)?;
-        let mut selection =
-            Selection::of_batch(finder, &[names::product(&batch.product)?], Some(&names::lot(&batch.lot)?))?;
-        selection.filter = Some(Box::new(move |pack, time| search.is_affected(batch, pack, time, &unaffected)));
-        selection.topic = Some(format!("excursion {}", alert.id));
-        selections.push(selection);
+        let own = names::lot(&batch.lot)?;
+        for lot in search.corrected_lots(batch, &own)?.iter().chain([&own]) {
+            let is_own = *lot == own;
+            let unaffected = search.unaffected_dispensings(batch)?;
+            let mut selection = Selection::of_batch(finder, &[names::product(&batch.product)?], Some(lot))?;
+            selection.filter = Some(Box::new(move |pack, time| {
+                let is_meant = is_own || pack.is_some_and(|pack| batch.packs.contains_key(pack.serial.as_str()));
+                Ok(is_meant && search.is_affected(batch, pack, time, &unaffected)?)
+            }));
+            selection.topic = Some(format!("excursion {}", alert.id));
+            selections.push(selection);
+        }
     }
     RecipientSearch { node, records, finder, selections: &selections }.list(caller, page)
 }
 
 impl DoseSearch<'_> {
+    /// Lists the batches other than `own` that the exposed packs have been moved to since.
+    fn corrected_lots(&self, batch: &ExposedBatch, own: &Lot) -> Result<BTreeSet<Lot>, Problem> {
+        let index = self.book.index();
+        let mut lots = BTreeSet::new();
+        for product in links::products(&index, self.member, &names::product(&batch.product)?)? {
+            for serial in batch.packs.keys().filter_map(|serial| Serial::new(serial).ok()) {
+                let leaf = index.lot_of(&PackId { product: product.clone(), serial })?;
+                lots.extend(leaf.map(|leaf| leaf.lot).filter(|lot| !lot.is_same(own)));
+            }
+        }
+        Ok(lots)
+    }
+
     fn is_affected(
         &self,
         batch: &ExposedBatch,

@@ -10,7 +10,7 @@ use crate::{
         stock::{
             counted::{
                 service::{
-                    batch::LineStock,
+                    batch::{Batch, LineStock},
                     journal,
                     scan::{batches_of_box, unrecorded_pack},
                 },
@@ -179,7 +179,7 @@ fn count_batches(
     let mut count = |counted: &BatchCount| -> Result<(), Problem> {
         let site = journal_site(node, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
         let name = BatchName { code: None, product: Some(&counted.product), lot: Some(&counted.lot) };
-        let batch = name.find_counted(&index, id.member, site)?.batch;
+        let batch = name.find_counted(&index, id.member, site).map_err(Batch::advise_correction)?.batch;
         let key = (id, batch.product.clone(), batch.lot.clone());
         if !seen.insert(batch.key(id.member)) {
             return Err(invalid::value("lot", &counted.lot, "invalid.counted-twice"));

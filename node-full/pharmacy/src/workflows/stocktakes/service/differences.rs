@@ -226,7 +226,7 @@ fn counts(
             let change = match (Correction::of_entry(&view, id.member, entry.number)?, count.found) {
                 (Some(correction), Some(found)) if is_seen(correction.original)? => {
                     open.difference = signed(found) - signed(count.booked);
-                    open.explain(correction)
+                    open.explain(correction, count.journal_position)
                 }
                 _ if entry.kind != EntryKind::Adjustment => continue,
                 _ => entry.units.map_or(entry.change * signed(contents.size()), |units| units.change),

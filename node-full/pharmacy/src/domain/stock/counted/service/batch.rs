@@ -56,6 +56,11 @@ impl Batch {
         Ok(Self { product, lot: lot.clone(), leaf, product_state: product_leaf.state })
     }
 
+    /// Tells staff what to do about a batch that is on the shelf, but not on the books.
+    pub(crate) fn advise_correction(problem: Problem) -> Problem {
+        if problem.known() == Some(Rule::LotAbsent.into()) { problem.advise("advice.unbooked-batch") } else { problem }
+    }
+
     /// Checks that `member` may use the batch for `purpose`. `printed_expiry` is the date on the pack, if known.
     pub(crate) fn require_usable(
         &self,

@@ -125,12 +125,13 @@ pub(crate) fn append_receipt(
         }
         note.map(|note| noted(member, note, batch, line.site).require_new(journal.tx, &journal.index)).transpose()?;
         batches.push((batch.clone(), line.site));
-        let Arrival::Late(late) = arrival else {
-            return journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()).map(drop);
+        let number = match arrival {
+            Arrival::Late(late) => journal.book_late(late, |journal, first| {
+                journal.correct_receipt((batch, line.site), (first, late.time_ms), (units, true), details.clone())
+            }),
+            _ => journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()),
         };
-        journal.book_late(late, |journal, first| {
-            journal.correct_receipt((batch, line.site), (first, late.time_ms), (units, true), details.clone()).map(drop)
-        })
+        journal.note_receipt(batch, number?)
     })?;
     // Mark them last: one delivery may have a batch in several lines.
     Ok(batches
@@ -170,8 +171,9 @@ pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Lin
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
-        journal.append(EntryKind::Move, batch, line.site, -units, other(to))?;
-        journal.append(EntryKind::Move, batch, to, units, other(line.site))?;
+        let departure = journal.append(EntryKind::Move, batch, line.site, -units, other(to))?;
+        let arrival = journal.append(EntryKind::Move, batch, to, units, other(line.site))?;
+        [departure, arrival].into_iter().try_for_each(|number| journal.note_returned(&holds, number))?;
         journal.carry_recount(batch, [line.site, to])?;
         journal.carry_holds(batch, to, holds)
     };
@@ -284,8 +286,10 @@ fn remove(
 ) -> Result<(), Problem> {
     append_lines(journal, lines, |journal, batch, line| {
         let units = journal.stock(batch, line.site)?.taken(line.amount)?;
-        line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs())).transpose()?;
-        journal.append(kind, batch, line.site, -units, details.clone()).map(drop)
+        let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
+        let holds = holds.transpose()?.unwrap_or_default();
+        let number = journal.append(kind, batch, line.site, -units, details.clone())?;
+        journal.note_returned(&holds, number)
     })
 }
 

@@ -2,7 +2,6 @@
 
 use super::{
     batch::{Batch, signed},
-    restatement::RESTATEMENTS,
     returned_boxes::{self, RELEASED},
     reversal,
     writer::JournalWriter,
@@ -53,7 +52,7 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
                 parts.extend(its.map(|(hold, units)| (site, units, Some(hold))));
             }
             for (site, units, hold) in parts.into_iter().filter(|part| part.1 > 0) {
-                book(journal, (right, site), &entry, signed(units), reason)?;
+                journal.repeat_part((right, site), &entry, signed(units), reason)?;
                 hold.map(|hold| journal.move_hold([&batch, right], site, (hold, units))).transpose()?;
                 removals.push((batch.clone(), site, entry.clone(), units));
             }
@@ -67,26 +66,12 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
     for (batch, site, entry, units) in removals {
         let is_counted = journal.count_after(&batch, site, entry.number)?.is_some();
         let gone = if is_counted { 0 } else { units.saturating_sub(journal.stock(&batch, site)?.units) };
-        book(journal, (&batch, site), &entry, -signed(units - gone), reason)?;
+        journal.repeat_part((&batch, site), &entry, -signed(units - gone), reason)?;
         if gone > 0 {
             let excess = gone.min(journal.stock(right, site)?.units);
-            book(journal, (right, site), &entry, -signed(excess), reason)?;
+            journal.repeat_part((right, site), &entry, -signed(excess), reason)?;
             journal.request_recount(right, site)?;
         }
     }
     Ok(returned_boxes::add(tx, &key, (&right.product, right.lot.clone()), 0)?)
-}
-
-fn book(
-    journal: &mut JournalWriter<'_>,
-    line: (&Batch, SiteId),
-    original: &JournalEntry,
-    change: i64,
-    reason: &str,
-) -> Result<(), Problem> {
-    if change == 0 {
-        return Ok(());
-    }
-    let number = journal.amend(line, original, change, reason)?;
-    Ok(RESTATEMENTS.insert(journal.tx, &(journal.booking.member, number), &(false, reason.to_owned()))?)
 }

@@ -5,12 +5,12 @@
 
 use super::{
     batch::{Batch, signed},
-    journal::BALANCES,
+    journal,
+    mixes::end_mixes,
     writer::JournalWriter,
 };
 use crate::domain::{
     medicines::service::own::BatchKey,
-    restrictions::mixed,
     stock::{
         counted::types::{EntryDetails, EntryKind, JournalEntry},
         late::{LATE_MOVEMENTS, LateEntry},
@@ -24,6 +24,7 @@ use medproof_basics::{
 use medproof_core::identity::MemberId;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
+use std::ops::RangeInclusive;
 
 /// A change of the books that moves no goods.
 #[derive(Clone, Copy)]
@@ -65,6 +66,16 @@ impl Moment {
         Self { number: u64::MAX, late_ms: Some(late.time_ms) }
     }
 
+    /// Returns the time at which the goods of an entry really moved, in Unix ms. A correction has that of its original.
+    pub(crate) fn time_of(rows: &impl Readable, member: MemberId, entry: &JournalEntry) -> NodeResult<u64> {
+        let root = Correction::root(rows, member, entry.number)?;
+        match Self::of_entry(rows, member, root)?.late_ms {
+            Some(time_ms) => Ok(time_ms),
+            None if root == entry.number => Ok(entry.time_ms),
+            None => Ok(journal::entry(rows, member, root)?.time_ms),
+        }
+    }
+
     /// Returns true if it had happened at `time_ms`, when the journal had `position` entries.
     pub(crate) fn precedes(self, position: u64, time_ms: u64) -> bool {
         self.number <= position || self.late_ms.is_some_and(|late_ms| late_ms <= time_ms)
@@ -95,8 +106,9 @@ pub(crate) struct Unexplained {
 
 impl Unexplained {
     /// Applies the correction of an entry from before the count, and returns the difference that it takes back.
-    pub(crate) fn explain(&mut self, correction: Correction) -> i64 {
-        let amended = if correction.is_amendment { correction.change } else { 0 };
+    /// The journal had `position` entries at the count. A late entry after those has changed only the difference.
+    pub(crate) fn explain(&mut self, correction: Correction, position: u64) -> i64 {
+        let amended = if correction.is_amendment || correction.original > position { correction.change } else { 0 };
         self.difference -= amended;
         self.cancelled += correction.change - amended;
         let settled = self.cancelled.clamp(self.difference.min(0), self.difference.max(0));
@@ -129,16 +141,6 @@ pub(crate) fn note_count(
     RECOUNTS.set(tx, &line, count.needs_recount.then_some(&()))?;
     end_mixes(tx, &line.0, time_ms)?;
     COUNTS.insert(tx, &(line.0, line.1, position), &(count, size, time_ms))
-}
-
-/// Notes that a batch is sorted, unless some of its stock waits for a count.
-pub(super) fn end_mixes(tx: &Transaction<'_>, batch: &BatchKey, time_ms: u64) -> NodeResult {
-    for key in BALANCES.under(tx, batch).keys() {
-        if RECOUNTS.contains(tx, &(batch.clone(), key?.3))? {
-            return Ok(());
-        }
-    }
-    mixed::end(tx, batch, time_ms)
 }
 
 impl JournalWriter<'_> {
@@ -189,6 +191,9 @@ impl JournalWriter<'_> {
             Ok(())
         })?;
         self.extend_holds(batch, site, added.max(0).unsigned_abs(), since_ms)?;
+        if change < 0 {
+            self.note_reduction(batch, number)?;
+        }
         Ok(number)
     }
 
@@ -216,14 +221,6 @@ impl JournalWriter<'_> {
     /// Adds a task to count a batch at a location. The next approved count ends it.
     pub(crate) fn request_recount(&self, batch: &Batch, site: SiteId) -> NodeResult {
         RECOUNTS.insert(self.tx, &(batch.key(self.booking.member), site), &())
-    }
-
-    /// Asks for a count where goods go whose batch is uncertain.
-    pub(super) fn carry_recount(&self, batch: &Batch, [from, to]: [SiteId; 2]) -> NodeResult {
-        let member = self.booking.member;
-        let is_mixed = RECOUNTS.contains(self.tx, &(batch.key(member), from))?
-            && !mixed::others(&self.index, member, (&batch.product, &batch.lot), mixed::UNSORTED)?.is_empty();
-        if is_mixed { self.request_recount(batch, to) } else { Ok(()) }
     }
 
     /// Appends an entry like `original`, as of that one's moment. Returns its number.
@@ -261,13 +258,28 @@ impl JournalWriter<'_> {
         Ok(())
     }
 
+    /// Takes the loss out of the first count after the entry `original`, and returns it. A loss below `expected` stays.
+    pub(super) fn take_loss(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        original: u64,
+        expected: RangeInclusive<i64>,
+    ) -> Result<i64, Problem> {
+        let Some(key) = self.count_after(batch, site, original)? else { return Ok(0) };
+        let (count, old_size, _) = COUNTS.require(self.tx, &key)?;
+        let loss = -count.resized(old_size, self.stock(batch, site)?.contents.size()).difference;
+        let change = if loss < *expected.start() { 0 } else { -loss.clamp(0, *expected.end()) };
+        self.take_differences(batch, site, &mut Correction { original, change, is_amendment: true })?;
+        Ok(-change)
+    }
+
     /// Takes the explained units out of the correction and out of the count that saw its original, and returns them.
     fn take_differences(&self, batch: &Batch, site: SiteId, correction: &mut Correction) -> Result<i64, Problem> {
         let Some(key) = self.count_after(batch, site, correction.original)? else { return Ok(0) };
         let size = self.stock(batch, site)?.contents.size();
         let (count, old_size, time_ms) = COUNTS.require(self.tx, &key)?;
         let mut count = Unexplained { needs_recount: false, ..count.resized(old_size, size) };
-        let explained = count.explain(*correction);
+        let explained = count.explain(*correction, key.2);
         COUNTS.insert(self.tx, &key, &(count, size, time_ms))?;
         if count.needs_recount {
             self.request_recount(batch, site)?;

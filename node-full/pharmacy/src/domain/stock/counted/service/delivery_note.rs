@@ -80,7 +80,7 @@ impl NotedBatch<'_> {
 }
 
 /// Removes the differences in width, case, spaces and hyphens.
-fn fold(text: &str) -> String {
+pub(super) fn fold(text: &str) -> String {
     text.chars().map(narrow).filter(|c| !c.is_whitespace() && *c != '-').collect::<String>().to_uppercase()
 }
 

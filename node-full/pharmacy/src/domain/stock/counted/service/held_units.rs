@@ -8,12 +8,9 @@ use super::{
     batch::Batch,
     writer::{JournalWriter, shortage},
 };
-use crate::domain::{
-    restrictions::{
-        stock_holds::{self, HeldPart, StoredHold},
-        types::HoldReason,
-    },
-    stock::counted::types::JournalEntry,
+use crate::domain::restrictions::{
+    stock_holds::{self, HeldPart, StoredHold},
+    types::HoldReason,
 };
 use medproof_basics::keyring::random;
 use medproof_platform::api::{invalid, problem::Problem};
@@ -98,14 +95,6 @@ impl JournalWriter<'_> {
             )?;
         }
         Ok(())
-    }
-
-    /// Moves the hold on the patient's return `entry` to the batch that its units really are of. Returns their number.
-    pub(super) fn move_return_hold(&self, entry: &JournalEntry, wrong: &Batch, right: &Batch) -> Result<u64, Problem> {
-        let site = SiteId(entry.site);
-        let is_its = |hold: &StoredHold| hold.reason == HoldReason::PatientReturn && hold.time_ms == entry.time_ms;
-        let found = self.holds_at(wrong, site)?.into_iter().find(|(hold, _)| is_its(hold));
-        found.map_or(Ok(0), |found| self.move_hold([wrong, right], site, found))
     }
 
     /// Moves a hold to another batch, as far as that has units. Returns their number.

@@ -13,7 +13,10 @@ use crate::domain::{
     medicines::service::own,
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
-use medproof_basics::db::Table;
+use medproof_basics::{
+    db::{Readable, Table},
+    error::Result as NodeResult,
+};
 use medproof_core::identity::MemberId;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
@@ -32,15 +35,8 @@ pub(crate) struct Restated {
 impl JournalWriter<'_> {
     /// Lists the entries of a batch that no restatement has cancelled, oldest first.
     pub(crate) fn live_entries(&self, batch: &Batch) -> Result<Vec<JournalEntry>, Problem> {
-        let mut live = Vec::new();
-        for entry in totals::of_batch(self.tx, batch.key(self.booking.member)) {
-            let entry = entry?;
-            match RESTATEMENTS.get(self.tx, &(self.booking.member, entry.number))? {
-                Some((true, _)) => drop(live.pop()),
-                _ => live.push(entry),
-            }
-        }
-        Ok(live)
+        let member = self.booking.member;
+        Ok(without_cancelled(self.tx, member, totals::of_batch(self.tx, batch.key(member)))?)
     }
 
     /// Gives a batch another pack size. Whole packs stay packs, and loose units stay units.
@@ -132,6 +128,21 @@ impl JournalWriter<'_> {
         Ok(number)
     }
 
+    /// Books `change` units of `original` again, or cancels them, because their batch is corrected.
+    pub(super) fn repeat_part(
+        &mut self,
+        line: (&Batch, SiteId),
+        original: &JournalEntry,
+        change: i64,
+        reason: &str,
+    ) -> Result<(), Problem> {
+        if change == 0 {
+            return Ok(());
+        }
+        let number = self.amend(line, original, change, reason)?;
+        Ok(RESTATEMENTS.insert(self.tx, &(self.booking.member, number), &(false, reason.to_owned()))?)
+    }
+
     /// Notes that the entry `number` cancels or repeats `entry`.
     pub(super) fn mark(
         &self,
@@ -144,6 +155,23 @@ impl JournalWriter<'_> {
         CORRECTIONS.insert(self.tx, &key, &Correction { original, change: 0, is_amendment: true })?;
         Ok(RESTATEMENTS.insert(self.tx, &key, &(is_cancellation, reason.to_owned()))?)
     }
+}
+
+/// Leaves out the cancellations among the newest entries of a batch, and the entries that they cancel.
+pub(crate) fn without_cancelled(
+    rows: &impl Readable,
+    member: MemberId,
+    entries: impl Iterator<Item = NodeResult<JournalEntry>>,
+) -> NodeResult<Vec<JournalEntry>> {
+    let mut live = Vec::new();
+    for entry in entries {
+        let entry = entry?;
+        match RESTATEMENTS.get(rows, &(member, entry.number))? {
+            Some((true, _)) => drop(live.pop()),
+            _ => live.push(entry),
+        }
+    }
+    Ok(live)
 }
 
 /// Lists the locations of some entries.

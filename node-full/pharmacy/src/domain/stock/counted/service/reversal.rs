@@ -2,23 +2,19 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::Correction,
+    corrections::{Correction, Moment},
     dispensing::{Dispensing, Reversal, SHORTFALL_REASON, book_past, details},
-    location, totals,
+    location,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
     restrictions::{mixed, spoiled, stock_holds, types::HoldReason},
-    stock::{
-        counted::types::{EntryDetails, EntryKind, JournalEntry},
-        late,
-    },
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
-use medproof_core::{hash::Digest, header::UnixMillis};
+use medproof_core::hash::Digest;
 use medproof_ledger::node::Node;
-use medproof_platform::api::{names, problem::Problem};
+use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
-use std::collections::BTreeSet;
 
 /// Books units back from a dispensing. They go to `site`, or else back to where they came from.
 pub(crate) fn reverse(
@@ -52,8 +48,7 @@ pub(crate) fn reverse(
         }
         let is_mistake = matches!(reversal, Reversal::Mistake);
         if !is_mistake {
-            let time = late::real_time(writer.tx, (booking.member, *id), UnixMillis(entry.time_ms))?;
-            writer.reopen_mixes(&batch, site, time.0)?;
+            writer.reopen_mixes(&batch, site, Moment::time_of(writer.tx, booking.member, &entry)?)?;
         }
         Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
     })?;
@@ -61,7 +56,7 @@ pub(crate) fn reverse(
 }
 
 /// Gives the units that the patient still has back to the dispensing's batch, and takes them from `right`.
-/// The holds on its returned units move too.
+/// Its returned units move too.
 pub(crate) fn rebook(
     node: &Node,
     writer: &mut JournalWriter<'_>,
@@ -77,30 +72,20 @@ pub(crate) fn rebook(
     let is_returned = dispensing.returned == dispensing.amount && !dispensing.is_mistake;
     let (units, invented) =
         if is_returned { (0, 0) } else { dispensing.clone().take_back(Reversal::Mistake, stock.contents)? };
-    let reason = Some(format!("{} → {} · {reason}", wrong.lot.as_str(), right.lot.as_str()));
-    let details = EntryDetails { reason, ..details(id) };
+    let reason = format!("{} → {} · {reason}", wrong.lot.as_str(), right.lot.as_str());
+    let details = EntryDetails { reason: Some(reason.clone()), ..details(id) };
     let restocked = Restocked { batch: &wrong, site, original: &entry, units, invented };
     if units > 0 {
         restocked.book(writer, (EntryKind::Undo, true), details.clone())?;
     }
     let (number, lacking) = book_past(writer, (right, site), (id, entry.number), units, details)?;
     dispensing.corrected_entry = Some(number);
-    let others = mixed::others(&writer.index, writer.booking.member, (&right.product, &right.lot), entry.time_ms)?;
+    let time_ms = Moment::time_of(writer.tx, writer.booking.member, &entry)?;
+    let others = mixed::others(&writer.index, writer.booking.member, (&right.product, &right.lot), time_ms)?;
     dispensing.possible_lots.extend(others.iter().map(|lot| lot.as_str().to_owned()));
     if dispensing.returned > 0 {
-        let member = writer.booking.member;
-        let first = (member, names::product(&entry.product)?, names::lot(&entry.lot)?);
-        for batch in BTreeSet::from([first, wrong.key(member)]) {
-            for other in totals::of_batch(writer.tx, batch).collect::<Result<Vec<_>, _>>()? {
-                let is_its =
-                    other.kind == EntryKind::PatientReturn && other.details.dispensing == entry.details.dispensing;
-                if is_its
-                    && signed(writer.move_return_hold(&other, &wrong, right)?) < other.units_at(stock.contents.size())
-                {
-                    writer.mix_return([&wrong, right], &other)?;
-                }
-            }
-        }
+        let returned = u64::from(dispensing.returned) * dispensing.factor(stock.contents);
+        writer.move_returned([&wrong, right], (&entry, returned), &reason)?;
     }
     dispensing.set_shortfall(lacking, stock.contents);
     dispensing.save(writer.tx)
@@ -150,8 +135,9 @@ impl Restocked<'_> {
         } else {
             book(writer)?;
         }
-        writer.extend_holds(batch, site, added, original.time_ms)?;
-        if added > 0 && spoiled::has_units(writer.tx, &batch.key(writer.booking.member), original.time_ms)? {
+        let time_ms = Moment::time_of(writer.tx, writer.booking.member, original)?;
+        writer.extend_holds(batch, site, added, time_ms)?;
+        if added > 0 && spoiled::has_units(writer.tx, &batch.key(writer.booking.member), time_ms)? {
             writer.hold(batch, site, added, writer.new_hold(HoldReason::Temperature)?)?;
         }
         Ok(())

@@ -5,8 +5,8 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::{Correction, Moment, end_mixes},
-    dispensing::{Dispensing, take_shortfalls},
+    corrections::{Correction, Moment},
+    dispensing::take_shortfalls,
     restatement::{Restated, sites},
     writer::JournalWriter,
 };
@@ -19,7 +19,6 @@ use crate::domain::{
     },
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
-use medproof_core::identity::Lot;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 use std::collections::BTreeSet;
@@ -31,6 +30,8 @@ pub(crate) struct WrongBatch<'a> {
     pub(crate) right: &'a Batch,
     /// The numbers of the receipt's entries, with its amendments.
     pub(crate) receipt: &'a BTreeSet<u64>,
+    /// The location and the base units that move, if the rest of the receipt stays.
+    pub(crate) part: Option<(SiteId, i64)>,
     /// Whether the wrong batch is recalled or held, so that its patients must stay on its list.
     pub(crate) is_restricted: bool,
     pub(crate) reason: &'a str,
@@ -43,8 +44,6 @@ pub(crate) struct MovedReceipt {
     pub(crate) since: Vec<JournalEntry>,
     /// Whether all of those were of the right batch.
     pub(crate) is_certain: bool,
-    /// The entries of the batches that the receipt was mixed with before.
-    pub(crate) earlier: Vec<JournalEntry>,
 }
 
 impl WrongBatch<'_> {
@@ -55,38 +54,40 @@ impl WrongBatch<'_> {
         let mut before = journal.live_entries(wrong)?;
         let start = before.iter().position(|it| self.receipt.contains(&it.number));
         let since = before.split_off(start.unwrap_or(before.len()));
-        let is_certain = self.is_only_source(&before, &since, size);
-        let possible = if is_certain { self.is_restricted.then_some(wrong) } else { Some(right) };
-        possible.iter().try_for_each(|batch| add_possible(journal, &since, batch))?;
+        let is_certain = self.part.is_none() && self.is_only_source(&before, &since, size);
+        if is_certain && self.is_restricted {
+            journal.add_possible(&since, &wrong.lot)?;
+        }
         let root = Correction::root(journal.tx, member, self.receipt.first().copied().unwrap_or(0))?;
         let mut earlier = self.follow_mixes(journal, root)?;
         // The goods of a late receipt were on the shelf before its entry.
         let arrival = Moment::of_entry(journal.tx, member, root)?;
         earlier.extend(before.into_iter().filter(|it| arrival.precedes(0, it.time_ms)));
-        add_possible(journal, &earlier, right)?;
+        journal.add_possible(&earlier, &right.lot)?;
         let restated =
             if is_certain { self.move_all(journal, &since)? } else { self.move_receipt(journal, &since, size)? };
         if !is_certain {
-            MIXES.insert(
-                journal.tx,
-                &(member, wrong.product.clone(), wrong.lot.clone(), root),
-                &(right.lot.clone(), mixed::UNSORTED),
-            )?;
-            end_mixes(journal.tx, &wrong.key(member), journal.now.0)?;
+            journal.mix([wrong, right], root, &since)?;
         }
-        Ok(MovedReceipt { restated, since, is_certain, earlier })
+        Ok(MovedReceipt { restated, since, is_certain })
     }
 
     /// Brings the mixes of earlier corrections up to date. Returns the entries that were mixed with the receipt `root`.
     fn follow_mixes(self, journal: &JournalWriter<'_>, root: u64) -> Result<Vec<JournalEntry>, Problem> {
         let Self { wrong, right, .. } = self;
         let mut entries = Vec::new();
-        for (key, (other, until_ms)) in mixed::of_product(journal.tx, journal.booking.member, &wrong.product)? {
-            let (member, product, lot, receipt) = key.clone();
-            if receipt == root && lot == right.lot {
+        for (key, until_ms) in mixed::of_product(journal.tx, journal.booking.member, &wrong.product)? {
+            let (member, product, lot, (other, receipt)) = key.clone();
+            let is_own = receipt == root && other == wrong.lot;
+            if is_own && self.part.is_none() {
                 MIXES.remove(journal.tx, &key)?;
-            } else if receipt == root {
-                MIXES.insert(journal.tx, &key, &(right.lot.clone(), until_ms))?;
+            }
+            if is_own && lot != right.lot {
+                MIXES.insert(
+                    journal.tx,
+                    &(member, product.clone(), lot.clone(), (right.lot.clone(), root)),
+                    &until_ms,
+                )?;
                 let live = journal.live_entries(&Batch::find(&journal.index, &product, &lot)?)?;
                 let arrival = Moment::of_entry(journal.tx, member, root)?;
                 for entry in live.into_iter().filter(|it| arrival.precedes(it.number, it.time_ms)) {
@@ -94,7 +95,7 @@ impl WrongBatch<'_> {
                     entries.extend((is_dated_back || entry.time_ms <= until_ms).then_some(entry));
                 }
             } else if lot == wrong.lot && other != right.lot {
-                MIXES.insert(journal.tx, &(member, product, right.lot.clone(), receipt), &(other, until_ms))?;
+                MIXES.insert(journal.tx, &(member, product, right.lot.clone(), (other, receipt)), &until_ms)?;
             }
         }
         Ok(entries)
@@ -136,13 +137,17 @@ impl WrongBatch<'_> {
         let mut restated = Vec::new();
         for site in sites(since) {
             let own = || since.iter().filter(|it| it.site == site.0 && self.receipt.contains(&it.number));
-            let units = own().map(|it| it.units_at(size)).sum();
-            if let Some(entry) = own().next().filter(|_| units > 0) {
-                restated.push(self.move_units(journal, entry, units)?);
-            }
+            let units = match self.part {
+                Some((at, units)) => i64::from(at == site) * units,
+                None => own().map(|it| it.units_at(size)).sum(),
+            };
+            let Some(entry) = own().next().filter(|_| units > 0) else { continue };
+            let is_used =
+                |it: &&JournalEntry| it.site == site.0 && it.kind != EntryKind::Adjustment && !it.corrects_receipt();
+            let used = since.iter().filter(is_used).map(|it| -it.units_at(size).min(0)).sum();
+            restated.push(self.move_units(journal, entry, units, used)?);
             for batch in [self.wrong, self.right] {
-                let first = own().next().map(|it| journal.count_after(batch, site, it.number)).transpose()?;
-                if journal.stock(batch, site)?.units > 0 || first.flatten().is_some() {
+                if journal.count_after(batch, site, entry.number)?.is_some() {
                     journal.request_recount(batch, site)?;
                 }
             }
@@ -151,23 +156,28 @@ impl WrongBatch<'_> {
     }
 
     /// Moves the purchase. An adjustment in both batches makes up for the units that have left, or that a count has sorted.
+    /// `used` units of either batch have left the location since.
     fn move_units(
         self,
         journal: &mut JournalWriter<'_>,
         entry: &JournalEntry,
         units: i64,
+        used: i64,
     ) -> Result<Restated, Problem> {
         let site = SiteId(entry.site);
         let original = Correction::root(journal.tx, journal.booking.member, entry.number)?;
         let is_counted = journal.count_after(self.right, site, original)?.is_some();
-        let moved = if is_counted { 0 } else { units.min(signed(journal.stock(self.wrong, site)?.free())) };
+        // A count that left out the unknown batch has booked all that remained of it as a loss.
+        let lost = journal.take_loss((self.wrong, site), original, units - used..=units)?;
+        let taken = if is_counted || lost > 0 { 0 } else { units.min(signed(journal.stock(self.wrong, site)?.free())) };
+        let moved = if is_counted { 0 } else { taken + lost };
         let mut removals = take_shortfalls(journal, (self.right, site), original, moved)?;
         let first = journal.last_number() + 1;
         let details = EntryDetails { reason: Some(self.reason.to_owned()), ..entry.details.clone() };
-        if moved < units {
-            journal.append(EntryKind::Adjustment, self.wrong, site, units - moved, details.clone())?;
-            removals.push((units - moved, details.clone()));
+        if taken < units {
+            journal.append(EntryKind::Adjustment, self.wrong, site, units - taken, details.clone())?;
         }
+        removals.extend((moved < units).then(|| (units - moved, details.clone())));
         let cancellation = journal.append(EntryKind::Receipt, self.wrong, site, -units, details)?;
         let repetition = journal.append(EntryKind::Receipt, self.right, site, units, entry.details.clone())?;
         for (units, details) in removals {
@@ -183,45 +193,4 @@ impl WrongBatch<'_> {
             || Ok(StoredHold { note: Some(self.reason.to_owned()), ..journal.new_hold(HoldReason::Inspection)? });
         super::holds::hold_on_hand(journal, batch, &batch.sites(journal.tx, journal.booking.member)?, new_hold)
     }
-}
-
-impl JournalWriter<'_> {
-    /// Notes that units come back which left at `time_ms`. If the batch was mixed then, it is mixed again.
-    pub(crate) fn reopen_mixes(&self, batch: &Batch, site: SiteId, time_ms: u64) -> Result<(), Problem> {
-        for other in mixed::others(&self.index, self.booking.member, (&batch.product, &batch.lot), time_ms)? {
-            self.mix((batch, site), other)?;
-        }
-        Ok(())
-    }
-
-    /// Notes that the units of the return `entry` were of `right`, and have left their hold under the wrong number.
-    pub(super) fn mix_return(&self, [wrong, right]: [&Batch; 2], entry: &JournalEntry) -> Result<(), Problem> {
-        let mut since = self.live_entries(wrong)?;
-        since.retain(|it| it.number >= entry.number);
-        add_possible(self, &since, right)?;
-        sites(&since).into_iter().try_for_each(|site| self.mix((wrong, site), right.lot.clone()))?;
-        Ok(self.request_recount(right, SiteId(entry.site))?)
-    }
-
-    fn mix(&self, (batch, site): (&Batch, SiteId), other: Lot) -> Result<(), Problem> {
-        let (member, product, lot) = batch.key(self.booking.member);
-        let mixes = mixed::of_product(self.tx, member, &product)?;
-        let known = mixes.iter().find(|(key, (it, _))| key.2 == lot && *it == other).map(|(key, _)| key.3);
-        // Counting down keeps the key apart from those of receipts.
-        let number = known.unwrap_or_else(|| u64::MAX - self.last_number() - mixes.len() as u64);
-        MIXES.insert(self.tx, &(member, product, lot, number), &(other, mixed::UNSORTED))?;
-        Ok(self.request_recount(batch, site)?)
-    }
-}
-
-/// Notes that the patients of some entries may have got `batch`.
-fn add_possible(journal: &JournalWriter<'_>, entries: &[JournalEntry], batch: &Batch) -> Result<(), Problem> {
-    for entry in entries {
-        let found = Dispensing::of_entry(journal.tx, journal.booking.member, entry)?;
-        if let Some(mut dispensing) = found.filter(|it| it.newest_entry() == entry.number) {
-            dispensing.possible_lots.insert(batch.lot.as_str().to_owned());
-            dispensing.save(journal.tx)?;
-        }
-    }
-    Ok(())
 }

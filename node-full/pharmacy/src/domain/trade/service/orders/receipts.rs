@@ -258,6 +258,21 @@ impl Purchase {
         self.book(tx, request, &Booking { recorded, ..self.booking(&[]) }).map(drop)
     }
 
+    /// Reverses [`Self::link_packs`], and returns the number of packs of each product.
+    pub(crate) fn unlink_packs(
+        &self,
+        tx: &Transaction<'_>,
+        request: &Digest,
+    ) -> Result<BTreeMap<ProductCode, i64>, Problem> {
+        let key = (self.order.head.id, *request);
+        let mut packs = BTreeMap::new();
+        for (code, _) in BOOKINGS.get(tx, &key)?.and_then(|it| it.recorded).iter().flat_map(|it| &it.packs) {
+            *packs.entry(names::product(code)?).or_default() += 1;
+        }
+        BOOKINGS.remove(tx, &key)?;
+        Ok(packs)
+    }
+
     fn booking(&self, goods: Goods<'_>) -> Booking {
         Booking {
             day: clock::format_day(self.orders.today),

@@ -1,0 +1,93 @@
+//! Notes that a batch's stock includes another batch, and which patients may have got that one.
+
+use super::{
+    batch::Batch, corrections::RECOUNTS, dispensing::Dispensing, journal::BALANCES, restatement::sites,
+    writer::JournalWriter,
+};
+use crate::domain::{
+    medicines::service::{changes, own::BatchKey},
+    restrictions::mixed::{self, MIXES},
+    stock::counted::types::JournalEntry,
+};
+use medproof_basics::{
+    db::{Table, Transaction},
+    error::Result as NodeResult,
+};
+use medproof_core::identity::{Lot, MemberId, PackId};
+use medproof_platform::api::problem::Problem;
+use medproof_rules::body::SiteId;
+
+impl JournalWriter<'_> {
+    /// Notes that units of `right` were among those of `wrong` during its entries `since`, and asks for a count of both.
+    /// `source` is the first entry of their receipt, or [`mixed::RETURNED`].
+    pub(super) fn mix(&self, [wrong, right]: [&Batch; 2], source: u64, since: &[JournalEntry]) -> Result<(), Problem> {
+        self.add_possible(since, &right.lot)?;
+        for site in sites(since) {
+            for batch in [wrong, right] {
+                if self.stock(batch, site)?.units > 0 {
+                    self.request_recount(batch, site)?;
+                }
+            }
+        }
+        self.open_mix(wrong, (right.lot.clone(), source))?;
+        changes::note(self.tx, self.booking.member, &right.product)?;
+        Ok(end_mixes(self.tx, &wrong.key(self.booking.member), self.now.0)?)
+    }
+
+    /// Notes that units come back which left at `time_ms`. If the batch was mixed then, it is mixed again.
+    pub(crate) fn reopen_mixes(&self, batch: &Batch, site: SiteId, time_ms: u64) -> Result<(), Problem> {
+        for other in mixed::others(&self.index, self.booking.member, (&batch.product, &batch.lot), time_ms)? {
+            self.open_mix(batch, (other, mixed::RETURNED))?;
+            self.request_recount(batch, site)?;
+        }
+        Ok(())
+    }
+
+    /// Asks for a count where goods go whose batch is uncertain.
+    pub(super) fn carry_recount(&self, batch: &Batch, [from, to]: [SiteId; 2]) -> NodeResult {
+        let member = self.booking.member;
+        let is_mixed = RECOUNTS.contains(self.tx, &(batch.key(member), from))?
+            && !mixed::others(&self.index, member, (&batch.product, &batch.lot), mixed::UNSORTED)?.is_empty();
+        if is_mixed { self.request_recount(batch, to) } else { Ok(()) }
+    }
+
+    /// Notes that the patients of some entries may have got the batch `lot`.
+    pub(super) fn add_possible(&self, entries: &[JournalEntry], lot: &Lot) -> Result<(), Problem> {
+        for entry in entries {
+            let found = Dispensing::of_entry(self.tx, self.booking.member, entry)?;
+            if let Some(mut dispensing) = found.filter(|it| it.newest_entry() == entry.number) {
+                dispensing.possible_lots.insert(lot.as_str().to_owned());
+                dispensing.save(self.tx)?;
+            }
+            self.box_of(entry)?.into_iter().try_for_each(|pack| self.add_possible_box(pack, lot))?;
+        }
+        Ok(())
+    }
+
+    /// Notes that a box on the ledger may be of the batch `lot`.
+    pub(crate) fn add_possible_box(&self, pack: PackId, lot: &Lot) -> Result<(), Problem> {
+        mixed::add_box(self.tx, self.booking.member, &pack, lot)?;
+        Ok(BOX_RECORDS_DUE.insert(
+            self.tx,
+            &(self.booking.member, pack, lot.clone()),
+            &self.booking.staff.to_owned(),
+        )?)
+    }
+
+    fn open_mix(&self, batch: &Batch, other: (Lot, u64)) -> NodeResult {
+        MIXES.insert(self.tx, &(self.booking.member, batch.product.clone(), batch.lot.clone(), other), &mixed::UNSORTED)
+    }
+}
+
+/// Notes that a batch is sorted, unless some of its stock waits for a count.
+pub(super) fn end_mixes(tx: &Transaction<'_>, batch: &BatchKey, time_ms: u64) -> NodeResult {
+    for key in BALANCES.under(tx, batch).keys() {
+        if RECOUNTS.contains(tx, &(batch.clone(), key?.3))? {
+            return Ok(());
+        }
+    }
+    mixed::end(tx, batch, time_ms)
+}
+
+/// The possible batches that the records of a box do not show yet, each with the person who made the correction.
+pub(crate) const BOX_RECORDS_DUE: Table<(MemberId, PackId, Lot), String> = Table::new("stock-box-record-due");

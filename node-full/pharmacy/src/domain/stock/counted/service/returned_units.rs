@@ -1,0 +1,93 @@
+//! Lets the units that a patient has returned follow the corrected batch of their dispensing.
+//!
+//! Their hold identifies them. Once it is released, they are mixed with the wrong batch's other units.
+
+use super::{
+    batch::{Batch, signed},
+    journal, totals,
+    writer::JournalWriter,
+};
+use crate::domain::{
+    restrictions::{mixed, stock_holds::StoredHold, types::HoldReason},
+    stock::counted::types::{EntryKind, JournalEntry},
+};
+use medproof_basics::db::Table;
+use medproof_core::identity::MemberId;
+use medproof_platform::api::{names, problem::Problem};
+use medproof_rules::body::SiteId;
+use std::collections::{BTreeMap, BTreeSet};
+
+impl JournalWriter<'_> {
+    /// Remembers the entry `number`, if it has moved or removed units under the hold of a return.
+    pub(super) fn note_returned(&self, holds: &[(StoredHold, u64)], number: u64) -> Result<(), Problem> {
+        let mut returns = holds.iter().filter(|(hold, _)| hold.reason == HoldReason::PatientReturn);
+        Ok(returns
+            .try_for_each(|(hold, units)| STEPS.insert(self.tx, &(self.booking.member, hold.time_ms, number), units))?)
+    }
+
+    /// Gives the moves, write-offs and holds of the `returned` units of the entry `dispensed` to the right batch.
+    pub(super) fn move_returned(
+        &mut self,
+        batches @ [wrong, right]: [&Batch; 2],
+        (dispensed, returned): (&JournalEntry, u64),
+        reason: &str,
+    ) -> Result<(), Problem> {
+        let returns = self.returns(dispensed, wrong)?;
+        let mut traced = 0;
+        let mut repeated = Vec::new();
+        for (entry, change) in self.steps(&returns)? {
+            let site = SiteId(entry.site);
+            if -change > signed(self.stock(right, site)?.free()) {
+                break;
+            }
+            self.repeat_part((right, site), &entry, change, reason)?;
+            traced -= change;
+            repeated.push((entry, change));
+        }
+        for site in wrong.sites(self.tx, self.booking.member)? {
+            for (hold, units) in self.holds_at(wrong, site)? {
+                if hold.reason == HoldReason::PatientReturn && returns.contains_key(&hold.time_ms) {
+                    traced += signed(self.move_hold(batches, site, (hold, units))?);
+                }
+            }
+        }
+        for (entry, change) in repeated.iter().rev() {
+            let site = SiteId(entry.site);
+            self.repeat_part((wrong, site), entry, -signed(self.stock(wrong, site)?.free()).min(*change), reason)?;
+        }
+        let Some(first) = returns.values().min().filter(|_| traced < signed(returned)) else { return Ok(()) };
+        let mut since = self.live_entries(wrong)?;
+        since.retain(|it| it.number >= *first);
+        self.mix(batches, mixed::RETURNED, &since)
+    }
+
+    /// Finds the entry of each return by its time, which is also that of its hold.
+    fn returns(&self, dispensed: &JournalEntry, batch: &Batch) -> Result<BTreeMap<u64, u64>, Problem> {
+        let member = self.booking.member;
+        let first = (member, names::product(&dispensed.product)?, names::lot(&dispensed.lot)?);
+        let mut found = BTreeMap::new();
+        for entry in BTreeSet::from([first, batch.key(member)]).into_iter().flat_map(|it| totals::of_batch(self.tx, it))
+        {
+            let JournalEntry { kind, details, time_ms, number, .. } = entry?;
+            let is_its = kind == EntryKind::PatientReturn && details.dispensing == dispensed.details.dispensing;
+            found.extend(is_its.then_some((time_ms, number)));
+        }
+        Ok(found)
+    }
+
+    /// Lists the entries of the returned units, each with the change that is theirs.
+    fn steps(&self, returns: &BTreeMap<u64, u64>) -> Result<Vec<(JournalEntry, i64)>, Problem> {
+        let member = self.booking.member;
+        let mut steps = Vec::new();
+        for row in returns.keys().flat_map(|time_ms| STEPS.under(self.tx, &(member, *time_ms))) {
+            let ((.., number), units) = row?;
+            let entry = journal::entry(self.tx, member, number)?;
+            let change = entry.units.map_or(0, |it| it.change.signum()) * signed(units);
+            steps.push((entry, change));
+        }
+        Ok(steps)
+    }
+}
+
+/// The base units that an entry has taken from a return, by the return's time and the entry's number.
+const STEPS: Table<(MemberId, u64, u64), u64> = Table::new("stock-return-step");
