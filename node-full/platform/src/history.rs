@@ -62,6 +62,7 @@ pub fn product_and_lot(act: &Act) -> Option<(&ProductCode, Option<&Lot>)> {
         Act::ProductRecallReason(fields) => (&fields.measure.product, None),
         Act::ProductRecord(fields) | Act::ProductTakeOver(fields) => (&fields.product, None),
         Act::ProductConsent(fields) => (&fields.product, None),
+        Act::RecallClose(fields) => (&fields.product, fields.lot.as_ref()),
         Act::ProductGiveUp(fields) => (&fields.product, fields.lot.as_ref()),
         Act::ProductDispute(fields) => (&fields.product, fields.info.is_none().then_some(&fields.lot)),
         Act::LotReport(fields) => (&fields.product, Some(&fields.lot)),

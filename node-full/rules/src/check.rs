@@ -31,11 +31,13 @@ pub(crate) struct ItemRequirements {
     pub(crate) site: Option<SiteId>,
     /// The kind of event being undone.
     pub(crate) undone: Option<EventKind>,
+    /// Whether the event reports a fact that a restricted or expired lot cannot prevent any more.
+    pub(crate) is_handed_over: bool,
 }
 
 impl ItemRequirements {
     pub(crate) const fn new(column: ItemColumn, capacity: Capacity) -> Self {
-        Self { column, capacity, site: None, undone: None }
+        Self { column, capacity, site: None, undone: None, is_handed_over: false }
     }
 
     pub(crate) const fn at(self, site: SiteId) -> Self {
@@ -213,7 +215,9 @@ impl ExecutionContext<'_, '_> {
         }
         self.check_authorities(&item)?;
         self.check_undo(&item, check)?;
-        self.check_market(&item, check.column)?;
+        if !check.is_handed_over {
+            self.check_market(&item, check.column)?;
+        }
         self.check_capacity(&item, &location, salt, check)?;
         if let (ItemLeaf::Pack { leaf, .. }, true) = (&item.leaf, check.moves_pack()) {
             lots::mark_moved(self, &leaf.lot.path(&item.path))?;

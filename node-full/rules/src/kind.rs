@@ -148,6 +148,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(511, "lot-report", CARE_PROVIDER).since(4),
     plain(512, "lot-report-withdraw", CARE_PROVIDER).since(4),
     plain(513, "lot-report-dismiss", REGULATOR).since(4),
+    plain(514, "recall-close", REGULATOR).since(5),
     plain(600, "pack-register", ISSUER),
     plain(601, "pack-alias", ISSUER),
     plain(602, "pack-record", ["", "", "", "•", ""]).since(3),

@@ -1,10 +1,13 @@
-//! Tests for the `DispenseReturn` event, which puts dispensed dose units back into their pack.
+//! Tests for the `DispenseReturn` event, which puts dispensed dose units back into their pack, and for late dispensings.
 
-use crate::ledger::{CLINIC, HOSPITAL, SITE, TestLedger, at_site, pack};
+use crate::ledger::{CLINIC, HOSPITAL, REGULATOR, SITE, TestLedger, at_site, lot_name, pack, product};
 use medproof_core::{hash::Digest, leaf::State};
 use medproof_rules::{
     ItemId,
-    body::{Act, DispenseReturn, DispensedPortion, PartialDispenseBody, Undo, number},
+    body::{
+        Act, DispenseReturn, DispensedPortion, EventBody, HANDED_OVER, LotRestriction, PackHoldReason,
+        PartialDispenseBody, Quarantine, RecallClose, RecallDepth, Severity, Undo, number,
+    },
 };
 use std::num::NonZeroU16;
 
@@ -99,4 +102,31 @@ fn a_return_needs_version_3_the_holder_and_one_dispensed_pack() {
     ledger.force_rules(3);
     ledger.apply_ok(HOSPITAL, Act::Sample(at_site(ledger.held(&["S1"]))));
     assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 1)), "rules.undo.kind");
+}
+
+#[test]
+fn a_handed_over_pack_passes_a_recall_from_version_5_on_but_never_its_own_hold() {
+    for (version, is_held, is_recorded) in [(4, false, false), (5, true, false), (5, false, true)] {
+        let mut ledger = stocked();
+        let close = || Act::RecallClose(RecallClose { product: product(1), lot: Some(lot_name("L1")) });
+        let recall = LotRestriction {
+            product: product(1),
+            lot: lot_name("L1"),
+            severity: Severity::NotStated,
+            depth: RecallDepth::Patients,
+        };
+        ledger.apply_ok(REGULATOR, Act::LotRecall(recall));
+        if is_held {
+            ledger.apply_ok(
+                HOSPITAL,
+                Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items: ledger.held(&["S1"]) }),
+            );
+        }
+        ledger.force_rules(version);
+        assert_eq!(ledger.act(REGULATOR, close()).is_ok(), version == 5);
+        assert!(ledger.act(HOSPITAL, close()).is_err());
+        let body = EventBody::new(Digest::ZERO, Act::Dispense(at_site(ledger.held(&["S1"]))));
+        assert!(ledger.send(HOSPITAL, 4, body.clone()).is_err());
+        assert_eq!(ledger.send(HOSPITAL, 4, body.with_documents(vec![HANDED_OVER])).is_ok(), is_recorded);
+    }
 }

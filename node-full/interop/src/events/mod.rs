@@ -18,7 +18,10 @@ use medproof_platform::{
         types::LedgerReceipt,
     },
 };
-use medproof_rules::body::EventBody;
+use medproof_rules::{
+    Rule,
+    body::{Act, EventBody, HANDED_OVER},
+};
 
 /// Submits an event that `member` signed. Submitting it again returns the same receipt.
 pub async fn submit(node: &Node, member: MemberId, event: Event) -> Result<LedgerReceipt, Problem> {
@@ -29,6 +32,10 @@ pub async fn submit(node: &Node, member: MemberId, event: Event) -> Result<Ledge
     // A body that cannot be decoded is not checked here, because the rules will refuse it.
     if let Ok(body) = EventBody::decode(kind, event.body()) {
         text::check_act(&body.act)?;
+        // Only the node may say that, because it raises the alert too.
+        if matches!(body.act, Act::Dispense(_) | Act::DispensePartly(_)) && body.documents.contains(&HANDED_OVER) {
+            return Err(Problem::new(Rule::EventBody));
+        }
         let view = node.view();
         let index = LedgerIndex::new(&view);
         if index.event_index(&id)?.is_none() {

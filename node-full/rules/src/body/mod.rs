@@ -28,7 +28,7 @@ pub use crate::kinds::{
     holds::{Lock, PackHoldReason, Quarantine, Release, Unlock},
     keys::{KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, NewKey},
     leaflets::{LeafletFile, LeafletOriginal, LeafletPublish, LeafletWithdraw},
-    lots::{LotCorrection, LotHold, LotRecallReason, LotRelease, LotRestriction},
+    lots::{LotCorrection, LotHold, LotRecallReason, LotRelease, LotRestriction, RecallClose},
     members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
     outcome::{
@@ -69,6 +69,10 @@ use medproof_core::{
 /// Maximum number of document commitments attached to an event body. Commitments in the event kind's own fields do not
 /// count towards this limit.
 pub const MAX_DOCUMENTS: usize = 16;
+
+/// The entry among a dispensing's documents which says that the patient already has the pack. From rules version 5 on, its
+/// expiry and the states of its lot and product then refuse nothing. No real commitment is zero.
+pub const HANDED_OVER: Digest = Digest::ZERO;
 
 /// A site's identifier: a GS1 location number (GLN) or, from 10^13 upward, a number assigned by the member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -250,6 +254,7 @@ acts! {
     511 LOT_REPORT LotReport(LotReport),
     512 LOT_REPORT_WITHDRAW LotReportWithdraw(LotHold),
     513 LOT_REPORT_DISMISS LotReportDismiss(LotHold),
+    514 RECALL_CLOSE RecallClose(RecallClose),
     600 PACK_REGISTER PackRegister(PackRegister),
     601 PACK_ALIAS PackAlias(PackAlias),
     602 PACK_RECORD PackRecord(PackRegister),

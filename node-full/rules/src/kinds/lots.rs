@@ -82,6 +82,25 @@ fields! {
     }
 }
 
+fields! {
+    /// A regulator ends the work on a recall or withdrawal. The goods stay blocked (rules version 5).
+    RecallClose {
+        /// The product.
+        product: ProductCode,
+        /// The lot, or `None` for the whole product.
+        lot: Option<Lot>,
+    }
+}
+
+pub(crate) fn close_recall(context: &mut ExecutionContext<'_, '_>, fields: &RecallClose) -> Result<(), ExecutionError> {
+    let product = context.product(&fields.product)?;
+    let state = match &fields.lot {
+        Some(lot) => find(context, &fields.product, lot)?.1.state,
+        None => product.state,
+    };
+    require(matches!(state.known(), Some(State::Recalled | State::Withdrawn)), Rule::HoldNone)
+}
+
 pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &LotRelease) -> Result<(), ExecutionError> {
     let (path, lot) = new_lot(context, fields, false)?;
     let issuer = context.product_issuer(&fields.product)?;

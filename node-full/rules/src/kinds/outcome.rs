@@ -3,7 +3,7 @@
 use super::lots;
 use crate::{
     body::{
-        Capacity, EventItems, EventPackRef, EventSalt, ItemsAtSite, SiteId,
+        Capacity, EventBody, EventItems, EventPackRef, EventSalt, HANDED_OVER, ItemsAtSite, SiteId,
         field::{BodyField, fields, words},
         items::pack_order,
     },
@@ -146,10 +146,15 @@ fields! {
     }
 }
 
-pub(crate) fn dispense(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
+pub(crate) fn dispense(
+    context: &mut ExecutionContext<'_, '_>,
+    body: &EventBody,
+    fields: &ItemsAtSite,
+) -> Result<(), ExecutionError> {
+    let is_handed_over = is_handed_over(context, body)?;
     context.update_items(
         &fields.items,
-        ItemRequirements::new(ItemColumn::Dispense, fields.items.capacity),
+        ItemRequirements { is_handed_over, ..ItemRequirements::new(ItemColumn::Dispense, fields.items.capacity) },
         |context, item| {
             decommission(context, item, fields.site);
             item.set_quantity(0);
@@ -160,12 +165,14 @@ pub(crate) fn dispense(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtS
 
 pub(crate) fn dispense_partly(
     context: &mut ExecutionContext<'_, '_>,
+    body: &EventBody,
     fields: &PartialDispenseBody,
 ) -> Result<(), ExecutionError> {
+    let is_handed_over = is_handed_over(context, body)?;
     let mut amounts = fields.portions.iter().map(|portion| portion.amount.get());
     context.update_items(
         &fields.items(),
-        ItemRequirements::new(ItemColumn::DispensePartly, Capacity::Holder),
+        ItemRequirements { is_handed_over, ..ItemRequirements::new(ItemColumn::DispensePartly, Capacity::Holder) },
         |context, item| {
             let amount = amounts.next().unwrap_or(0);
             // A partial dispense must leave something in the pack. Only a full dispense can empty a pack, and that can
@@ -287,6 +294,10 @@ pub(crate) fn take_back(context: &mut ExecutionContext<'_, '_>, fields: &TakeBac
             Ok(())
         },
     )
+}
+
+fn is_handed_over(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<bool, ExecutionError> {
+    Ok(body.documents.contains(&HANDED_OVER) && context.rules_version()? >= 5)
 }
 
 /// Takes the item off the market in a way that can be undone at the same site.

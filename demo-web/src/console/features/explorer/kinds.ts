@@ -44,6 +44,7 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [511, "lot-report", ["Reported a batch’s recall", "上报批次召回"]],
   [512, "lot-report-withdraw", ["Withdrew a recall report", "撤回召回上报"]],
   [513, "lot-report-dismiss", ["Dismissed a recall report", "驳回召回上报"]],
+  [514, "recall-close", ["Closed a recall", "召回结案"]],
   [600, "pack-register", ["Registered packs", "登记追溯码"]],
   [601, "pack-alias", ["Added pack codes", "关联追溯码"]],
   [602, "pack-record", ["Recorded outside packs", "录入非成员追溯码"]],

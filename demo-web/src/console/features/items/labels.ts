@@ -38,6 +38,7 @@ const EVENTS: Record<string, Text> = {
   "product-dispute": ["Details disputed", "信息存在异议"],
   "lot-report": ["Recall reported by a hospital", "医院报告召回"],
   "lot-report-withdraw": ["Recall report withdrawn", "撤回召回报告"],
+  "recall-close": ["Recall closed", "召回结案"],
   "lot-report-dismiss": ["Recall report dismissed", "驳回召回报告"],
   "pack-lot-correct": ["Batch corrected", "更正批号"],
   "lot-release": ["Batch released", "批次放行"],
