@@ -85,6 +85,7 @@ mod operate_page;
 mod operations;
 mod orders;
 mod outbox;
+mod own_nodes;
 mod pack_sizes;
 mod packing_line;
 mod patient_merge;

@@ -100,6 +100,9 @@ fn product_requests() -> Vec<TestRequest> {
         json_request("/v1/readings/import", "", json!({ "items": [format!("]d201{product}21Q2")], "file": log })),
         json_request("/v1/packs/dispense-partly", "", json!([{ "code": format!("]d201{product}21Q2"), "amount": 3 }])),
         json_request("/v1/recalls", "", json!({ "measure": "recall", "product": product, "lot": "L2", "severity": 1 })),
+        json_request("/v1/packs/destroy", "", json!([format!("]d201{product}21Q1"), format!("]d201{product}21Q2")])),
+        json_request("/v1/recalls/complete", "", json!({ "product": product, "lot": "L2", "confirmed": true })),
+        json_request("/v1/recalls/close", "", json!({ "product": product, "lot": "L2" })),
     ]
 }
 
@@ -280,6 +283,9 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let wrong =
         prepare("/v1/dispensings", json!({ "patient": patient, "product": product, "lot": "J2", "location": "Holds" }))
             .await;
+    let lines = json!([{ "product": product, "lot": "H1", "quantity": 1 }]);
+    let broken =
+        prepare("/v1/stock/write-off", json!({ "lines": lines, "location": "Holds", "reason": "Broken" })).await;
     let hold = json!({ "reason": "quality", "lines": [batch] });
     prepare("/v1/stock/holds", hold.clone()).await;
     let held = server.call("GET", "/v1/stock/quarantine", Some(token), "").await.json();
@@ -303,6 +309,11 @@ async fn stock_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
             "/v1/dispensings/correct",
             "",
             json!({ "dispensing": wrong.json()["id"], "lot": "H1", "reason": "Typo" }),
+        ),
+        json_request(
+            "/v1/stock/reverse",
+            "",
+            json!({ "entry": broken.json()["entries"][0]["number"], "reason": "Typo" }),
         ),
         json_request("/v1/stock/convert", "", json!({ "product": product, "lot": "H1", "reason": "Typo" })),
         json_request("/v1/dispensings/return", "", json!({ "dispensing": given.json()["id"] })),
@@ -592,8 +603,9 @@ async fn every_change_that_is_sent_three_times_counts_once() {
                     | "/v1/dispensings/correct"
                     | "/v1/stock/value/close"
                     | "/v1/stock/convert"
+                    | "/v1/stock/reverse"
             )
-            || ["/v1/prescription", "/v1/dispensings/discard", "/v1/recalls/synonyms"]
+            || ["/v1/prescription", "/v1/dispensings/discard", "/v1/recalls/synonyms", "/v1/recalls/complete"]
                 .iter()
                 .any(|start| call.route.starts_with(start))
             || call.route.starts_with("/v1/stock/holds")

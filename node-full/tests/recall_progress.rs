@@ -129,3 +129,35 @@ async fn outside_returns_and_stock_without_serials_are_counted() {
     assert_eq!(figures(&own["without_serials"]), json!({ "on_hand": 80, "destroyed": 20, "returned": 500 }));
     assert!(holders(&chain, AUTHORITY, OUTSIDE, "&lot=B1").await[0]["without_serials"].is_null());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn holders_report_counted_stock_and_complete_before_the_regulator_closes() {
+    let chain = SupplyChain::new().await;
+    chain.record_outside().await;
+    let lines = json!([{ "product": OUTSIDE, "lot": "B1", "quantity": 20 }]);
+    chain.ok(OTHER_HOSPITAL, "/v1/stock/receive", &json!({ "lines": lines })).await;
+    let batch = json!({ "product": OUTSIDE, "lot": "B1" });
+    assert_eq!(chain.post(AUTHORITY, "/v1/recalls/close", &batch).await.status, 400);
+    chain.ok(AUTHORITY, "/v1/recalls", &json!({ "measure": "recall", "product": OUTSIDE, "lot": "B1" })).await;
+    let row = async || holders(&chain, AUTHORITY, OUTSIDE, "&lot=B1").await.remove(1);
+    assert_eq!(row().await["collection"]["uncollected"], 20);
+    assert_eq!(chain.post(OTHER_HOSPITAL, "/v1/recalls/complete", &batch).await.status, 400);
+    chain.ok(OTHER_HOSPITAL, "/v1/stock/holds", &json!({ "reason": "recall", "lines": lines })).await;
+    chain.ok(OTHER_HOSPITAL, "/v1/recalls/complete", &batch).await;
+    assert!(row().await["completed_ms"].is_u64());
+    let hold = chain.get(OTHER_HOSPITAL, "/v1/stock/quarantine").await["holds"][0]["id"].clone();
+    chain
+        .ok(
+            OTHER_HOSPITAL,
+            &format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()),
+            &json!({ "reason": "Oops" }),
+        )
+        .await;
+    assert!(row().await["completed_ms"].is_null());
+    assert_eq!(chain.post(AUTHORITY, "/v1/recalls/close", &batch).await.status, 400);
+    let confirmed = json!({ "product": OUTSIDE, "lot": "B1", "confirmed": true });
+    assert_eq!(chain.post(HOSPITAL, "/v1/recalls/close", &confirmed).await.status, 403);
+    chain.ok(AUTHORITY, "/v1/recalls/close", &confirmed).await;
+    assert!(chain.get(HOSPITAL, &format!("/v1/recalls/progress?product={OUTSIDE}&lot=B1")).await["closed_ms"].is_u64());
+    assert_eq!(chain.get(HOSPITAL, "/v1/recalls").await["lots"][0]["state"], "recalled");
+}

@@ -14,7 +14,7 @@ use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
     domain::{
         medicines::service::goods_events::GoodsEvents,
-        restrictions::{enforcement, notices, restricted::RestrictedLots, safety_list},
+        restrictions::{enforcement, handed_over::HandedOver, notices, restricted::RestrictedLots, safety_list},
         stock::{
             counted as bulk, has_had,
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
@@ -27,7 +27,7 @@ use medproof_pharmacy::{
         dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents,
-        recalls::service::{alerts::HospitalAlerts, review},
+        recalls::service::{alerts::HospitalAlerts, responses, review},
         stocktakes::service::booking,
     },
 };
@@ -213,13 +213,14 @@ impl Services {
         contracts::service::node::scheduler::run_all(self.submitter(), &self.audit).await
     }
 
-    /// Enforces and publishes recall notices, reviews closed letters, and raises alerts for other hospitals' reports,
-    /// until the node stops.
+    /// Enforces and publishes recall notices, exchanges holders' responses, reviews closed letters, and raises alerts for
+    /// other hospitals' reports, until the node stops.
     pub async fn run_recall_notices(self: Arc<Self>) {
         let alerts = HospitalAlerts(&self.node);
         tokio::join!(
             enforcement::run(self.submitter()),
             safety_list::run(self.submitter(), has_had),
+            responses::run(&self.node, &self.records),
             review::run(&self.node, &self.records),
             projection::follow(&self.node, &alerts, Duration::from_secs(1))
         );
@@ -256,7 +257,9 @@ impl Services {
         let boxes = Identification(self.submitter());
         let corrections = BatchCorrection::new(self.submitter(), &self.records);
         let reversals = medproof_pharmacy::workflows::corrections::scanned::LineReversal(self.submitter());
+        let handed_over = HandedOver(self.submitter());
         tokio::join!(
+            job::resume_all(db, &handed_over),
             job::resume_all(db, &reversals),
             job::resume_all(db, &receiving),
             job::resume_all(db, &booking),

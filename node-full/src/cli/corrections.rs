@@ -206,3 +206,20 @@ impl ConvertArgs {
         Ok(CommandOutput::lines(vec![context.output.phrase("done.convert", &[("lot", &self.lot)])], view))
     }
 }
+
+/// A mistaken write-off or return to the supplier.
+#[derive(Debug, Args, serde::Serialize)]
+pub(crate) struct ReverseEntryArgs {
+    /// The entry's number, as `stock journal` shows it.
+    entry: u64,
+    /// The reason for the correction.
+    #[arg(long)]
+    reason: String,
+}
+
+impl ReverseEntryArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let view = node.post("/v1/stock/reverse", &[], &self)?;
+        Ok(CommandOutput::lines(vec![context.output.phrase("done.entry-reversal", &[("number", &self.entry)])], view))
+    }
+}

@@ -197,7 +197,7 @@ pub(crate) struct PackActionArgs {
     /// The site, as a GLN or the member's own number for it; defaults to the node's.
     #[arg(long)]
     site: Option<u64>,
-    /// The role to act in, such as `hospital`; defaults to the first permitted role.
+    /// The role to act in, such as `hospital`, or `issuer` for your packs that others hold; defaults to the first permitted role.
     #[arg(long = "as", value_name = "ROLE")]
     role: Option<String>,
 }
@@ -313,9 +313,10 @@ impl PackActionArgs {
     ) -> Result<CommandOutput> {
         let scans = serials::prefix_ssccs(self.scans.required()?);
         query.extend(optional_param("site", self.site));
-        query.extend(optional_param("as", self.role));
+        let node = NodeClient::in_role(context, self.role.as_deref())?;
+        let name = if self.role.as_deref() == Some("issuer") { "capacity" } else { "as" };
+        query.extend(optional_param(name, self.role));
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        let node = NodeClient::new(context)?;
         let (output, path) = (&context.output, format!("/v1/packs/{action}"));
         if let Some((confirmation, question)) = question {
             confirmation.require_for(output, question, || items_label(output, &scans, scans.len()))?;

@@ -31,6 +31,10 @@ pub(crate) enum RecallCommand {
     Impact(RecallTargetArgs),
     /// Show the progress of a recall: packs and patients for each holder.
     Progress(RecallTargetArgs),
+    /// Tell the issuer and the regulator that your work on a recall is complete.
+    Complete(RecallEndingArgs),
+    /// Close a recall as the regulator; its goods stay blocked.
+    Close(RecallEndingArgs),
     /// Record that a patient was reached about a recall.
     Reached {
         /// The patient.
@@ -107,6 +111,16 @@ pub(crate) struct RecallTargetArgs {
     pub(super) lot: Option<String>,
 }
 
+/// A recall on which the work is to end.
+#[derive(Debug, Args)]
+pub(crate) struct RecallEndingArgs {
+    #[command(flatten)]
+    pub(super) target: RecallTargetArgs,
+    /// End it although some patients were not reached, or some holders have not finished.
+    #[arg(long)]
+    pub(super) confirmed: bool,
+}
+
 /// A batch.
 #[derive(Debug, Args)]
 pub(crate) struct BatchTargetArgs {
@@ -147,6 +161,10 @@ impl RecallCommand {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
             Self::Impact(target) => impact(context, target.impact(&node)?),
             Self::Progress(target) => recall_progress::show(context, &node, &target),
+            Self::Complete(args) => recall_progress::end(context, &node, "/v1/recalls/complete", &args),
+            Self::Close(args) => {
+                recall_progress::end(context, &NodeClient::as_regulator(context)?, "/v1/recalls/close", &args)
+            }
             Self::Reached { patient, target, no_answer } => {
                 recall_progress::record_call(context, &node, &target, &patient, !no_answer)
             }

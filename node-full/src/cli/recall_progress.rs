@@ -1,11 +1,11 @@
-//! `medproof recall progress`, `reports`, `listed` and `reached`.
+//! `medproof recall progress`, `complete`, `close`, `reports`, `listed` and `reached`.
 
 use super::{
     CommandContext,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
-    recall::RecallTargetArgs,
+    recall::{RecallEndingArgs, RecallTargetArgs},
     recall_patients, stock_views,
     table::{local_time_ms, table},
 };
@@ -16,16 +16,39 @@ use medproof_pharmacy::workflows::recalls::types::{
 };
 use medproof_records::recall_topic;
 use medproof_server::recalls::types::progress::{RecallCounts, RecallProgress};
+use serde_json::{Value, json};
 
 /// Prints the progress of a recall, with one row for each holder and one for stock without serials.
 pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallTargetArgs) -> Result<CommandOutput> {
-    let found = target.get(node, PATH)?;
+    describe(context, target.get(node, PATH)?)
+}
+
+/// Completes or closes a recall, and prints its progress.
+pub(super) fn end(
+    context: &CommandContext,
+    node: &NodeClient,
+    path: &str,
+    args: &RecallEndingArgs,
+) -> Result<CommandOutput> {
+    let body = json!({ "product": args.target.product, "lot": args.target.lot, "confirmed": args.confirmed });
+    describe(context, node.post(path, &[], &body)?)
+}
+
+fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     let (progress, labels): (RecallProgress, _) = (typed(&found)?, DisplayNameResolver::new(context));
     let (output, mut rows) = (&context.output, Vec::new());
-    let mut notes = Vec::new();
+    let closed = progress.closed_ms.map(|time| output.phrase("note.recall-closed", &[("time", &local_time_ms(time))]));
+    let mut notes = Vec::from_iter(closed);
     for holder in progress.holders {
+        let name = labels.member(holder.member);
+        notes
+            .extend(holder.collection.is_none().then(|| output.phrase("note.recall-not-reported", &[("name", &name)])));
+        for (key, time) in
+            [("note.recall-reported", holder.reported_ms), ("note.recall-completed", holder.completed_ms)]
+        {
+            notes.extend(time.map(|time| output.phrase(key, &[("name", &name), ("time", &local_time_ms(time))])));
+        }
         notes.extend(holder.collection.map(|Collection { uncollected, collected, missing, .. }| {
-            let name = labels.member(holder.member);
             let key = if uncollected > 0 { "note.recall-uncollected" } else { "note.recall-collection" };
             output.phrase(key, &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)])
         }));
@@ -45,7 +68,9 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallT
             let more = if patients.is_incomplete() { "+?" } else { "" };
             format!("{}/{}{more}", patients.reached, patients.affected)
         });
-        let patients = patients.unwrap_or_else(|| output.phrase("word.not-reported", &[]));
+        let patients = patients.unwrap_or_else(|| {
+            holder.collection.map_or_else(|| output.phrase("word.not-reported", &[]), |_| "–".into())
+        });
         rows.push(cells(labels.member(holder.member), holder.packs, patients));
         let without_serials = holder.without_serials.filter(|counts| *counts != RecallCounts::default());
         rows.extend(
@@ -79,8 +104,8 @@ pub(super) fn listed(context: &CommandContext, node: &NodeClient) -> Result<Comm
     let labels = DisplayNameResolver::new(context);
     let output = &context.output;
     let row = |notice: ListedNotice| {
-        let measure = output
-            .phrase(&format!("listed-measure.{}", serde_json::json!(notice.measure).as_str().unwrap_or_default()), &[]);
+        let measure =
+            output.phrase(&format!("listed-measure.{}", json!(notice.measure).as_str().unwrap_or_default()), &[]);
         [
             notice.id,
             local_time_ms(notice.time_ms),

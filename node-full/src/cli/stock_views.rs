@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    corrections::{ConvertArgs, CorrectDispensingArgs},
+    corrections::{ConvertArgs, CorrectDispensingArgs, ReverseEntryArgs},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock::present,
@@ -51,6 +51,8 @@ pub(crate) enum StockViewCommand {
     CorrectBatch(CorrectDispensingArgs),
     /// Convert a counted batch to the corrected pack size of its medicine.
     Convert(ConvertArgs),
+    /// Reverse a write-off of counted stock, or its return to the supplier.
+    Reverse(ReverseEntryArgs),
 }
 
 impl StockViewCommand {
@@ -63,6 +65,7 @@ impl StockViewCommand {
             Self::Register(args) => args.perform(context, node),
             Self::Discard(args) => args.perform(context, node),
             Self::CorrectBatch(args) => args.perform(context, node),
+            Self::Reverse(args) => args.perform(context, node),
             Self::Convert(args) => args.perform(context, node),
             Self::Tasks => tasks(&context.output, node),
         }

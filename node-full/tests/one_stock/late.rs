@@ -31,7 +31,11 @@ async fn a_late_entry_is_checked_as_of_both_dates_and_never_matches() {
     staff.set("/v1/stock/prices", json!({ "product": product, "price": "20" })).await;
     wait(&node, 1);
     let [path, receipt] = [DISPENSE, "/v1/goods-in"].map(|it| as_of_now(&node, it));
-    wait(&node, 24);
+    let later = [1, 1].map(|hours| {
+        wait(&node, hours);
+        as_of_now(&node, DISPENSE)
+    });
+    wait(&node, 22);
     staff.set("/v1/stock/prices", json!({ "product": product, "price": "99" })).await;
     let one = request(&patient, &product, packs(1));
     let nurse = node.token_of(MemberId(HOSPITAL), &[StaffRole::Nurse], PurposeOfUse::Treat);
@@ -44,8 +48,9 @@ async fn a_late_entry_is_checked_as_of_both_dates_and_never_matches() {
     assert_eq!((&done["warnings"], done.get("prescription_check")), (&json!(["late-entry"]), None));
     let record = staff.get(&format!("/fhir/MedicationDispense/{}", done["record"].as_str().unwrap())).await;
     assert!(path.contains(&record["whenHandedOver"].as_str().unwrap()[..13]) && record.to_string().contains(&line));
+    assert_eq!(staff.refusal(&path, one.clone()).await, "request.parameter");
     let notice = staff.notice(&product, "A1").await;
-    for expected in ["unusable-stock", "late-prescription"] {
+    for (path, expected) in later.into_iter().zip(["unusable-stock", "late-prescription"]) {
         assert!(warnings(&staff.send(&path, &one).await).contains(expected));
     }
     staff
@@ -174,4 +179,32 @@ async fn a_late_entry_sees_a_restriction_that_the_ledger_has_lifted_since() {
         let response = staff.send(&path, &request(&staff.patient().await, &gtin(1), packs(1))).await;
         assert_eq!(warnings(&response).contains("unusable-stock"), is_restricted);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_receipt_replaces_a_surplus_at_its_own_cost() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 50, "10").await;
+    let path = as_of_now(&node, "/v1/goods-in");
+    wait(&node, 1);
+    staff.post(&staff.count_packs(&gtin(1), 55).await, json!({ "reason": "Monthly" })).await;
+    let line = json!({ "code": batch_code(&gtin(1), "A1"), "quantity": 5 });
+    staff.post(&path, json!({ "lines": [line], "prices": [{ "price": "13" }] })).await;
+    assert_eq!(staff.amounts().await, "0 565 0 0 565 0");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_rest_of_a_partly_returned_box_goes_to_the_right_patient() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = &staff.receive_boxes(1, "Examplol", 1).await[0];
+    let product = trace_code(1, 0).0;
+    let path = as_of_now(&node, DISPENSE);
+    let id = &staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await["id"];
+    staff.post("/v1/dispensings/return", json!({ "dispensing": id, "code": code, "quantity": units(7) })).await;
+    staff.post("/v1/dispensings/undo", json!({ "dispensing": id, "code": code })).await;
+    assert_eq!(staff.affected(&product, "A1").await, [0, 0]);
+    staff.post(&path, json!({ "patient": staff.patient().await, "code": code, "quantity": units(3) })).await;
+    assert_eq!((staff.affected(&product, "A1").await, staff.balanced_units(&product).await), ([1, 0], 7));
 }

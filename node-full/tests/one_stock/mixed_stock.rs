@@ -180,3 +180,61 @@ async fn a_box_from_mixed_stock_shares_the_recall_until_somebody_reads_its_batch
     staff.notice(&gtin(1), "B2").await;
     assert_eq!([is_blocked(1).await, is_blocked(2).await], [false, true]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn held_goods_stay_held_when_they_turn_out_to_be_another_batch() {
+    for is_held_first in [true, false] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let receipt = staff.buy(&gtin(1), 10, "10").await;
+        staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+        let line = json!({ "product": gtin(1), "lot": "A1", "quantity": 10 });
+        let location = (!is_held_first).then_some("ICU");
+        let split = async || staff.amend(&receipt, json!({ "quantity": 6, "rest_lot": "B2" })).await;
+        if !is_held_first {
+            staff.post("/v1/stock/move", json!({ "to": "ICU", "lines": [line] })).await;
+            split().await;
+        }
+        staff
+            .post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [with(line, "location", location)] }))
+            .await;
+        split().await;
+        staff.post("/v1/stocktakes", json!({ "location": location })).await;
+        let counts = [("A1", 6), ("B2", 4)].map(|(lot, it)| json!({ "product": gtin(1), "lot": lot, "quantity": it }));
+        staff.post("/v1/stocktakes/1/count", json!({ "batches": counts })).await;
+        staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Sorted" })).await;
+        assert_eq!((on_hand(staff).await, staff.units(&gtin(1), "usable").await), ([60, 40], 0));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn units_that_come_back_to_an_emptied_batch_are_mixed_again() {
+    for (path, left) in [("undo", 50), ("correct", 20)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let receipt = staff.buy(&gtin(1), 10, "10").await;
+        let patient = staff.patient().await;
+        staff.post(DISPENSE, request(&patient, &gtin(1), packs(5))).await;
+        let body = json!({ "dispensing": staff.post(DISPENSE, request(&patient, &gtin(1), packs(3))).await["id"] });
+        staff.amend(&receipt, json!({ "quantity": 6, "rest_lot": "B2" })).await;
+        let body = if path == "undo" { body } else { with(with(body, "lot", "B2"), "reason", "Read") };
+        staff.post(&format!("{DISPENSE}/{path}"), body).await;
+        staff.notice(&gtin(1), "B2").await;
+        assert_eq!([staff.balanced_units(&gtin(1)).await, staff.units(&gtin(1), "usable").await], [left, 0]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_batch_may_be_the_surplus_of_another() {
+    for (counted, possible) in [(15, 1), (10, 0)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        staff.buy(&gtin(1), 10, "10").await;
+        let path = super::late::as_of_now(&node, "/v1/goods-in");
+        staff.post(&staff.count_packs(&gtin(1), counted).await, json!({ "reason": "Monthly" })).await;
+        give_one(staff, "A1").await;
+        staff.post(&path, json!({ "lines": [{ "code": batch_code(&gtin(1), "B2"), "quantity": 5 }] })).await;
+        assert_eq!(staff.affected(&gtin(1), "B2").await, [0, possible]);
+        assert_eq!(staff.tasks().await.len() as u64, 2 * possible);
+    }
+}

@@ -210,3 +210,52 @@ async fn another_suppliers_receipt_is_taken_off_the_order() {
         assert_eq!(fields(&order["lines"], &["received", "returned", "outstanding"]), json!([[0, 0, 20]]));
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_write_off_or_return_is_reversed_once_and_comes_back_on_hold() {
+    for (route, is_counted, usable) in [("write-off", false, 70), ("return", false, 70), ("write-off", true, 100)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let lines = json!([{ "product": gtin(1), "quantity": 10, "name": "Examplol" }]);
+        staff
+            .post("/v1/purchase-orders", json!({ "number": "PO-1", "supplier": { "name": "North" }, "lines": lines }))
+            .await;
+        let line = json!({ "code": batch_code(&gtin(1), "A1"), "quantity": 10, "medicine": tablets("Examplol") });
+        staff.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [line], "prices": [{ "price": "10" }] })).await;
+        let body = json!({ "reason": "Broken", "lines": [{ "product": gtin(1), "lot": "A1", "quantity": 3 }] });
+        staff
+            .post(&format!("/v1/stock/{route}"), if route == "return" { with(body, "order", "PO-1") } else { body })
+            .await;
+        if is_counted {
+            staff.post(&staff.count_packs(&gtin(1), 10).await, json!({ "reason": "Monthly" })).await;
+        }
+        staff.post("/v1/stock/reverse", json!({ "entry": 2, "reason": "Wrong line" })).await;
+        assert_eq!(staff.tasks().await.contains(&json!("recount")), is_counted);
+        for entry in [0, 1, 2, 3, 99] {
+            assert_eq!(
+                staff.refusal("/v1/stock/reverse", json!({ "entry": entry, "reason": "Again" })).await,
+                "request.parameter"
+            );
+        }
+        assert_eq!(
+            (staff.amounts().await.as_str(), staff.units(&gtin(1), "usable").await),
+            ("0 100 0 0 100 0", usable)
+        );
+        let order = staff.get("/v1/purchase-orders/PO-1").await;
+        assert_eq!(fields(&order["lines"], &["received", "returned"]), json!([[10, 0]]));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reversed_write_off_covers_the_shortfall_that_it_caused() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let lines = json!([{ "product": gtin(1), "lot": "A1", "quantity": 10 }]);
+    staff.post("/v1/stock/write-off", json!({ "reason": "Broken", "lines": lines })).await;
+    staff
+        .post("/v1/dispensings", with(request(&staff.patient().await, &gtin(1), packs(2)), "allow_shortfall", true))
+        .await;
+    staff.post("/v1/stock/reverse", json!({ "entry": 2, "reason": "Wrong line" })).await;
+    assert_eq!(staff.amounts().await, "0 100 20 0 80 ?");
+}

@@ -306,3 +306,21 @@ async fn a_log_sees_late_and_renumbered_stock_at_its_real_time() {
         assert_eq!(pharmacy.patients(&result).await, exposed, "{steps}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_receipt_is_held_for_an_excursion_whichever_is_entered_first() {
+    for is_log_first in [true, false] {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.at(0);
+        staff.receive(json!([counted(line(&batch_code(&gtin(1), "L1"), "Fridge", 8, 60), 1)])).await;
+        let path = super::late::as_of_now(&pharmacy.node, "/v1/goods-in");
+        let lines = [batch_code(&gtin(1), "L2"), pack_code(&gtin(1), "L3", "S1")]
+            .map(|it| counted(line(&it, "Fridge", 8, 60), 1));
+        let mut steps = [(path.as_str(), json!({ "lines": lines })), ("/v1/readings/import", pharmacy.log(WARM))];
+        steps.rotate_left(is_log_first.into());
+        for ((path, body), hour) in steps.into_iter().zip(9..) {
+            pharmacy.at(hour).post(path, body).await;
+        }
+        assert_eq!([staff.units(&gtin(1), "on_hand").await, staff.units(&gtin(1), "usable").await], [30, 0]);
+    }
+}

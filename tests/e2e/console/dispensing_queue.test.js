@@ -43,6 +43,7 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
   // Quality assurance was first, at the node that still makes blocks.
   await Promise.all([asked(branch, "/v1/packs/quarantine", [refused]), asked(node, "/v1/packs/quarantine", [held])]);
   const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
+  await page.getByText(/^Recalls since .* are unknown/).waitFor();
   await wristband(page, "20001", "Curie");
   await scanFor(page, accepted, "warning", "Queued for Curie");
   await scanFor(page, refused, "warning", "Queued for Curie");

@@ -215,10 +215,20 @@ test("a line is split, a box gets its batch, and an undone dispensing goes to an
   await page.getByRole("dialog").locator("input").first().fill("Rightful");
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").getByText("Rightful").first().click();
-  await fill(page, { "Reason for the late entry": "Wrong patient", Quantity: "1" });
-  await page.getByText("Whole packs").click();
+  await fill(page, { "Reason for the late entry": "Wrong patient" });
   await click(page, "Save");
   await click(page, "OK");
   await goTo(page, `/patients/${other}`);
   await row(page, /Splitol.*OTHER2/).waitFor();
+});
+
+test("a write-off is reversed from the stock card", async (t) => {
+  const gtin = checked("0690123400037");
+  await hospital.receive({ code: gs1(gtin, "W1"), quantity: 9, medicine: { name_en: "Brokol", pack_size: "1 bag" } });
+  await call("/v1/stock/write-off", { reason: "Broken", lines: [{ product: gtin, lot: "W1", quantity: 4 }] });
+  const page = await open(t, `/stock/card?product=${gtin}`);
+  await click(page, "Reverse");
+  await fill(page, { Reason: "Wrong line" });
+  await click(page, "Save");
+  await row(page, /4 bags.*9 bags.*Wrong line/).waitFor();
 });

@@ -2991,6 +2991,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/recalls/close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Closes a recall for all members, and keeps its goods blocked */
+        post: operations["post_recalls_close"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/recalls/complete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Declares the member's work on a recall complete */
+        post: operations["post_recalls_complete"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/recalls/impact": {
         parameters: {
             query?: never;
@@ -3862,6 +3896,23 @@ export interface paths {
         put?: never;
         /** Returns stock without serials to the supplier */
         post: operations["post_stock_return"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/reverse": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reverses a write-off of counted stock, or its return to the supplier */
+        post: operations["post_stock_reverse"];
         delete?: never;
         options?: never;
         head?: never;
@@ -5776,6 +5827,16 @@ export interface components {
             /** @description Its ID. */
             id: string;
         };
+        /** @description A request to reverse a write-off or a return to the supplier. */
+        EntryReversal: {
+            /**
+             * Format: uint64
+             * @description The number of its entry in the stock journal.
+             */
+            entry: number;
+            /** @description The reason. */
+            reason: string;
+        };
         /** @description The quantities of a journal entry in base units. */
         EntryUnits: {
             /**
@@ -6180,10 +6241,15 @@ export interface components {
         /** @description One member's part in a recall. */
         HolderProgress: {
             /**
-             * @description The state of its shelves. Null for a member of another node, because only its own node can tell.
+             * @description The state of its shelves. Null means "not reported": it may have stock that the ledger does not show.
              * @default null
              */
             collection: components["schemas"]["RecallCollection"] | null;
+            /**
+             * Format: uint64
+             * @description The time at which it declared its work complete, in Unix ms. New stock or patients end that.
+             */
+            completed_ms?: number | null;
             /** @description The dispensings that `patients.unknown` counts. Only for the caller's own member. */
             lost_dispensings?: components["schemas"]["LostDispensing"][];
             /**
@@ -6193,9 +6259,14 @@ export interface components {
             member: number;
             /** @description Its packs with serial numbers. */
             packs: components["schemas"]["RecallCounts"];
-            /** @description Its patients. Null means "not reported": this node keeps no records for the member. */
+            /** @description Its patients. Null if it has not reported, or is no hospital or pharmacy. */
             patients: components["schemas"]["PatientProgress"] | null;
-            /** @description Its stock without serials. Null for other members, because that stock is not on the ledger. */
+            /**
+             * Format: uint64
+             * @description The time at which its figures came from another node, in Unix ms.
+             */
+            reported_ms?: number | null;
+            /** @description Its stock without serials. Null if it has not reported, because that stock is not on the ledger. */
             without_serials: components["schemas"]["RecallCounts"] | null;
         };
         /** @description The result of putting stock on hold. */
@@ -9748,6 +9819,18 @@ export interface components {
         };
         /** @description The reason why goods are only possibly covered. */
         RecallDoubt: "medicine" | "no-batch" | "similar-batch" | "expiry" | "no-serial" | "corrected-batch";
+        /** @description A recall on which the work is to end. */
+        RecallEnding: {
+            /**
+             * @description Ends it although some patients were not reached, or some holders have not finished.
+             * @default false
+             */
+            confirmed?: boolean;
+            /** @description The lot, or null for the whole product. */
+            lot?: string | null;
+            /** @description The product's code. */
+            product: string;
+        };
         /** @description A recall letter. The node stores it in this form. */
         RecallLetter: {
             /**
@@ -9795,8 +9878,18 @@ export interface components {
         };
         /** @description The progress of a recall, by holder. */
         RecallProgress: {
-            /** @description The members that have or had the medicine, by member number. */
+            /**
+             * Format: uint64
+             * @description The time at which a regulator closed that recall, in Unix ms.
+             */
+            closed_ms?: number | null;
+            /** @description The members that have or had the medicine, and those that have not reported, by member number. */
             holders: components["schemas"]["HolderProgress"][];
+            /**
+             * @description Whether the ledger has a recall or withdrawal of exactly this lot or product. Holders report only on those.
+             * @default false
+             */
+            is_ordered: boolean;
             /** @description The lot, or null for the whole product. */
             lot: string | null;
             /** @description The product's canonical code. */
@@ -10223,7 +10316,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -10479,6 +10572,11 @@ export interface components {
             lot: string;
             /** @description The code under which the batch is booked. */
             product: string;
+            /**
+             * Format: uint64
+             * @description The number of its journal entry, for a write-off or a return to the supplier. `POST /v1/stock/reverse` takes it.
+             */
+            removal?: number | null;
             /** @description For `dispensed` stock that came back: `undo` or `return`. */
             reversal?: components["schemas"]["SaleKind"] | null;
             /** @description The person or client application, if this node knows it. */
@@ -19915,6 +20013,93 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_recalls_close: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RecallEnding"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallProgress"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallProgress"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_recalls_complete: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RecallEnding"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallProgress"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecallProgress"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_recalls_impact: {
         parameters: {
             query: {
@@ -22220,6 +22405,48 @@ export interface operations {
         requestBody: {
             content: {
                 "application/json": components["schemas"]["StockDeliveryRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_reverse: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["EntryReversal"];
             };
         };
         responses: {

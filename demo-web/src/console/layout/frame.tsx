@@ -1,11 +1,10 @@
 import { MenuOutlined, UserOutlined } from "@ant-design/icons";
 import { useQuery } from "@tanstack/react-query";
-import { Badge, Button, Drawer, Dropdown, type MenuProps } from "antd";
+import { Button, Drawer, Dropdown, type MenuProps } from "antd";
 import { type ReactNode, useState } from "react";
 import { Outlet, ScrollRestoration, useLocation } from "react-router";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { trusted } from "../../shared/hospital/trust.js";
-import { api, body, Silence } from "../api/client.js";
 import { queryClient, useMemberNames } from "../api/queries.js";
 import { PasswordDialog } from "../auth/password.js";
 import { session } from "../auth/session.js";
@@ -17,6 +16,7 @@ import { setLanguage, useLanguage } from "../i18n/language.js";
 import { translate, useMessages } from "../i18n/messages.js";
 import { BackupNotice } from "./backup_notice.js";
 import { CountersignerDialog } from "./countersigner.js";
+import { LedgerStatus, OutageNotice } from "./ledger_status.js";
 import { canToggleManufacturing, setShowsManufacturing, useShowsManufacturing } from "./manufacturing.js";
 import { MESSAGES } from "./messages.js";
 import { SearchField } from "./search_field.js";
@@ -61,6 +61,7 @@ export function Frame(): ReactNode {
         <main tabIndex={-1}>
           <div className="notices">
             <BackupNotice />
+            <OutageNotice />
             {FEATURES.map(({ Notice }, index) => Notice && <Notice key={index} />)}
           </div>
           <Outlet />
@@ -106,18 +107,6 @@ function LanguageButton(): ReactNode {
   );
 }
 
-function LedgerStatus(): ReactNode {
-  const t = useMessages(MESSAGES);
-  const { data, error } = useQuery({
-    queryKey: ["ready"],
-    queryFn: () => body(api.GET("/health/ready")),
-    refetchInterval: STATUS_INTERVAL_MS,
-  });
-  if (error instanceof Silence) return <Badge status="error" text={t("unreachable")} />;
-  if (error || data?.network.quorum === false) return <Badge status="warning" text={t("noQuorum")} />;
-  return data && <Badge status="success" text={t("inSync")} />;
-}
-
 function UserMenu(): ReactNode {
   const t = useMessages(MESSAGES);
   const [user, language, memberName] = [useUser(), useLanguage(), useMemberNames()];
@@ -157,5 +146,3 @@ function DemoNotice(): ReactNode {
   const { data } = useQuery({ queryKey: ["anchor"], queryFn: trusted });
   return data?.demo && <footer>{t("demo")}</footer>;
 }
-
-const STATUS_INTERVAL_MS = 10_000;

@@ -6,6 +6,10 @@ export const MESSAGES = defineMessages({
   search: ["Scan a code, or search patients, medicines, batches, orders", "扫码，或搜索患者、药品、批号、订单"],
   inSync: ["Ledger in sync", "账本已同步"],
   noQuorum: ["Ledger paused", "账本暂停同步"],
+  recallsUnknown: [
+    "Recalls since {time} are unknown, because the node cannot reach the ledger",
+    "节点未能同步账本，{time} 之后发布的召回尚无法获知",
+  ],
   unreachable: ["Node not reachable", "节点无法连接"],
   notBackedUp: ["Your change is in effect, but not in the backup yet", "本次操作已生效，但尚未写入备份"],
   backupHint: [

@@ -8,7 +8,7 @@ use medproof_basics::{
 };
 use medproof_core::{event::Event, header::UnixMillis};
 use medproof_pharmacy::{
-    domain::{scanned::item_name, suspects::service as suspects},
+    domain::{restrictions::handed_over, scanned::item_name, suspects::service as suspects},
     workflows::packs::types::WaitingEvent,
 };
 use medproof_platform::submit::{Submitter, outbox::items};
@@ -20,6 +20,7 @@ pub async fn retry_outbox(submitter: Submitter<'_>) -> Result {
         let mut alert =
             Alert::new("outbox", error.code().as_str(), submitter.node.clock().now(), json!(view(event, None)))?;
         suspects::refused_in_outbox(submitter.node, tx, event, &mut alert)?;
+        handed_over::queue_event(tx, event)?;
         alert.for_member(event.head().member).save(tx)
     };
     submitter.outbox.retry(alert).await.map(|_| ())

@@ -144,7 +144,8 @@ impl DispensingHistory {
                 && let Some(dispensing) = self.dispensings.get_mut(position)
             {
                 dispensing.returned = dispensing.returned.saturating_add(units).min(dispensing.amount);
-                dispensing.returned_by = Some(request);
+                // An undo of the rest is always the last reversal.
+                dispensing.returned_by.get_or_insert(request);
                 self.undoable = self.undoable.filter(|undoable| *undoable != position);
             }
         }

@@ -67,6 +67,8 @@ pub enum Warning {
     LatePrescription,
     /// The ledger takes no dispensing of this blocked pack. Write the dispensed units off; that counts as no loss.
     WriteOffNeeded,
+    /// The node cannot reach the validators, so it knows no recall that is newer than its last block.
+    RecallsUnknown,
 }
 
 impl Warning {

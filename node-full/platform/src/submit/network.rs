@@ -24,6 +24,12 @@ pub(crate) fn delay_reason(node: &Node) -> NodeError {
     })
 }
 
+/// Returns true if the node has peers, but gets no new blocks.
+pub fn is_cut_off(node: &Node) -> bool {
+    let age_ms = node.clock().now().0.saturating_sub(node.ledger().tip().borrow().time().0);
+    !node.is_alone() && age_ms > FRESH_MS && !network_status(node).is_ok_and(|survey| survey.has_quorum)
+}
+
 /// Surveys this node and its peers.
 pub fn network_status(node: &Node) -> Result<NetworkStatus> {
     let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
@@ -54,3 +60,6 @@ pub fn report(node: &Node) -> Result<StatusReport> {
         voted_height: if let Some(VotingRole::LostLog(height)) = role { Some(height.0) } else { None },
     })
 }
+
+/// The age up to which a block makes a survey needless.
+const FRESH_MS: u64 = 2_000;

@@ -164,6 +164,11 @@ impl Outbox {
         acted
     }
 
+    /// Queues an event without items that has been sent, but is not in a block yet.
+    pub fn adopt(&self, event: Event) -> Result {
+        self.db.write(SCOPE, |tx| self.insert(tx, &QueuedEvent { since: self.node.clock().now(), event }))
+    }
+
     /// Returns the kind of the queued event for an item, or for a case or pallet that contains it.
     pub fn waiting(&self, item: &CanonicalItem) -> Result<Option<EventKind>> {
         let view = self.node.view();

@@ -17,6 +17,7 @@ use medproof_pharmacy::{
         types::{JournalAnchored, JournalEntry, JournalPage},
     },
     domain::stock::handover,
+    workflows::corrections::removal,
     workflows::goods_in::service::adapters,
 };
 use medproof_platform::api::problem::Problem;
@@ -43,12 +44,17 @@ pub(crate) async fn transfer(State(app): State<SharedState>, context: RequestCon
         requests::transfer(node, booking, request)
             .inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
     })?;
-    Ok(warnings::attach(response, warning))
+    Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(&app.node))))
 }
 
 /// Books a write-off.
 pub(crate) async fn write_off(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     book(&app.node, &context, &bytes, requests::write_off)
+}
+
+/// Reverses a write-off or a return to the supplier.
+pub(crate) async fn reverse(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    book(&app.node, &context, &bytes, removal::reverse)
 }
 
 /// Books a return to the supplier.

@@ -9,6 +9,7 @@ use medproof_pharmacy::domain::stock::counted::types::{
     CountedBalances, JournalAnchored, JournalCheck, JournalPage, RequestLine, StockDeliveryRequest, StockMoveRequest,
     StockWriteOffRequest,
 };
+use medproof_pharmacy::workflows::corrections::removal::EntryReversal;
 use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -29,6 +30,12 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Pharmacist, Qa, Machine])
         .members(SUPPLY_CHAIN)
         .body::<StockWriteOffRequest<RequestLine>>()
+        .returns::<JournalPage>(),
+    Route::post("/v1/stock/reverse", |method| on(method, handlers::reverse))
+        .summary("Reverses a write-off of counted stock, or its return to the supplier")
+        .staff(&[Pharmacist, Qa])
+        .members(SUPPLY_CHAIN)
+        .body::<EntryReversal>()
         .returns::<JournalPage>(),
     Route::post("/v1/stock/return", |method| on(method, handlers::return_to_supplier))
         .summary("Returns stock without serials to the supplier")

@@ -16,13 +16,15 @@ use medproof_pharmacy::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictionList,
         entries::{EndListedNotice, ListedNotices},
         letters::{LetterDetails, LetterList, LetterPreview, LetterTable},
-        progress::RecallProgress,
+        progress::{RecallEnding, RecallProgress},
         recipients::RecipientList,
         reports::{FindingsRequest, HospitalFindings, ReportedRecalls},
     },
 };
 use medproof_platform::{
-    permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE, HANDLE_LETTERS, LINK_CODES, REGULATE, WRITE_RECORDS},
+    permission::{
+        ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE, HANDLE_LETTERS, LINK_CODES, REGULATE, SUPPLY_CHAIN, WRITE_RECORDS,
+    },
     submit::types::LedgerReceipt,
 };
 use medproof_rules::body::number;
@@ -45,6 +47,17 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/recalls/progress", |method| on(method, handlers::progress))
         .summary("Returns the progress of a recall for each holder")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
+        .returns::<RecallProgress>(),
+    Route::post("/v1/recalls/complete", |method| on(method, handlers::complete))
+        .summary("Declares the member's work on a recall complete")
+        .staff(&[Pharmacist, Qa])
+        .members(SUPPLY_CHAIN)
+        .body::<RecallEnding>()
+        .returns::<RecallProgress>(),
+    Route::post("/v1/recalls/close", |method| on(method, handlers::close))
+        .summary("Closes a recall for all members, and keeps its goods blocked")
+        .allow(REGULATE)
+        .body::<RecallEnding>()
         .returns::<RecallProgress>(),
     Route::get("/v1/recalls/letters", |method| on(method, letters::list))
         .summary("Lists the member's recall letters, newest first")

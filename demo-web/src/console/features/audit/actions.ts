@@ -59,6 +59,7 @@ export const ACTIONS: readonly Action[] = [
     ["Cancel the registration of packs", "注销误登记的追溯码"],
     "Cancelled the registration of packs",
   ],
+  ["POST /v1/stock/reverse", ["Reverse a write-off or return", "冲红报损或退货"], "Reversed a write-off or return"],
   ["POST /v1/stock/convert", ["Convert a batch’s pack size", "换算包装规格"], "Converted a batch’s pack size"],
   ["POST /v1/dispensings/correct", ["Correct a dispensing’s batch", "更正发药批号"], "Corrected a dispensing’s batch"],
   ["POST /v1/packs/correct-batch", ["Correct a pack’s batch", "更正追溯码的批号"], "Corrected a pack’s batch"],
@@ -175,6 +176,8 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/recalls/letters/{id}/amend", ["Amend a recall letter", "变更召回函"], "Amended a recall letter"],
   ["POST /v1/recalls/letters/{id}/close", ["Close a recall letter", "召回函结案"], "Closed a recall letter"],
   ["POST /v1/recalls/letters/{id}/lift", ["Lift a recall letter", "解除召回函"], "Lifted a recall letter"],
+  ["POST /v1/recalls/complete", ["Declare a recall complete", "上报召回完成"], "Declared a recall complete"],
+  ["POST /v1/recalls/close", ["Close a recall", "召回结案"], "Closed a recall"],
   ["GET /v1/recalls/recipients", ["List the patients to contact", "查询待联系患者"], "Listed the patients to contact"],
   [
     "POST /v1/recalls/synonyms",

@@ -186,6 +186,7 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
     "The node could not check whether this box was dispensed elsewhere.",
     "暂时无法核验该追溯码是否已在其他机构发出。",
   ],
+  "recalls-unknown": ["The node is cut off, and may have missed a recall.", "节点未能同步，可能未收到最新的召回。"],
   "late-entry": [
     "It is recorded with both dates, and counts in today's month.",
     "已同时记录实际时间和录入时间，计入本月账目。",
@@ -286,8 +287,8 @@ export const NEXT_STEPS = defineMessages<keyof typeof REFUSALS>({
 export const REVERSAL_MESSAGES = defineMessages({
   undo: ["Undo dispensing", "撤销发药"],
   undoEffect: [
-    "Only for a mistake: the patient never had this medicine. It goes back into stock, and the record is marked as entered in error.",
-    "仅用于录入错误、药品实际未交给患者的情况。药品恢复库存，用药记录标记为录入错误。",
+    "Only for a mistake: the patient never had this medicine. It goes back into stock, and the record is marked as entered in error. From that record, a pharmacist can enter it again, also for another patient.",
+    "仅用于录入错误、药品实际未交给患者的情况。药品恢复库存，用药记录标记为录入错误。药师可在该记录上重新录入或改记其他患者。",
   ],
   correct: ["Correct the batch", "更正批号"],
   correctEffect: [

@@ -15,7 +15,11 @@ export async function followQueued(line: Line, outbox: Schema<"WaitingEvent">[])
   const box = dispensing.warnings?.includes("serial-not-checked") ? await checkCode(line.code, true) : undefined;
   const listed = box && box.axes.identifier !== "registered" ? [] : await listDispensings(sourceOf(line));
   const recorded = listed.find(({ id }) => id === dispensing.id);
-  const warnings = dispensing.warnings?.filter((warning) => warning !== "serial-not-checked") ?? [];
+  const warnings = dispensing.warnings?.filter((warning) => !OUTAGE_WARNINGS.includes(warning)) ?? [];
+  // The ledger has taken it only as a past fact.
+  if (recorded?.warnings?.includes("unusable-stock")) return { state: "rejected", dispensing };
   if (recorded) return { state: "dispensed", dispensing: { ...recorded, warnings } };
   return box && box.overall !== "do-not-use" ? undefined : { state: "rejected", dispensing };
 }
+
+const OUTAGE_WARNINGS = ["serial-not-checked", "recalls-unknown"];

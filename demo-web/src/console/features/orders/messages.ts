@@ -152,7 +152,7 @@ export const MESSAGES = defineMessages({
   "step.cancellation": ["Order cancelled", "订单已取消"],
   "step.withdrawal": ["Shipment cancelled", "发货已撤销"],
   "step.other": ["Other step", "其他记录"],
-  documentElsewhere: ["The details are on the other party's node.", "详细内容保存在对方节点。"],
+  documentElsewhere: ["The details have not arrived from the other party's node yet.", "尚未收到对方节点的详细内容。"],
   rawDocument: ["Original document", "原始单据"],
   linePacks: ["{name}: {count} pack|{name}: {count} packs", "{name}：{count} 盒"],
   itemsShipped: ["{count} pack or case|{count} packs or cases", "共 {count} 项"],

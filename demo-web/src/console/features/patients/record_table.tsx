@@ -187,7 +187,13 @@ function MistakeActions({ record, onUndo }: { record: PatientRecord; onUndo: () 
   const source = sourceOf(record);
   const id = (record.subject ?? record.patient)?.reference?.split("/").at(-1);
   if (!source || !id || record.status !== "entered-in-error" || !user.roles.includes("pharmacist")) return null;
-  const earlier = { ...source, happened_at: timeOf(record).replace(" ", "T") };
+  const { value = "", unit } = record.quantity ?? record.doseQuantity ?? {};
+  const earlier = {
+    ...source,
+    happened_at: timeOf(record).replace(" ", "T"),
+    quantity: String(value),
+    unit: unit === "pack" ? "pack" : "unit",
+  } as const;
   return (
     <>
       {record.note && (

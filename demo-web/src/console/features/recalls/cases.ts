@@ -7,7 +7,7 @@ import type { Language } from "../../i18n/language.js";
 import { translator } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { loadRecallRows, type Order, orderOf, READ_PROGRESS, type RecallRow, scopeOf } from "./api.js";
-import { sum, summarise, summariseOwn, type Summary } from "./counts.js";
+import { isAffected, sum, summarise, summariseOwn, type Summary } from "./counts.js";
 import { rowMedicine, scopeName } from "./labels.js";
 import { coveredBatch, type LetterDetails, letterLoader, loadLetters, stateOf } from "./letters/api.js";
 import { letterName, summaryName } from "./letters/labels.js";
@@ -37,8 +37,9 @@ async function loadCases(user: User, language: Language): Promise<RecallCase[]> 
   const summaries = await loadLetters({ open: "true" });
   const loaded = await Promise.all(summaries.map(({ id }) => load(id).catch(() => undefined)));
   const open = loaded.filter((details) => details !== undefined);
-  const isWanted = ({ holders, product, lot }: Schema<"RecallProgress">): boolean =>
-    isUnfinished(summarise(holders)) || open.some((details) => coveredBatch(details, scopeOf(product, lot)));
+  const isWanted = (progress: Schema<"RecallProgress">): boolean =>
+    isUnfinished(summarise(followed(progress, user))) ||
+    open.some((details) => coveredBatch(details, scopeOf(progress.product, progress.lot)));
   const letters = new Map(open.map((details) => [details, [] as RecallRow[]]));
   const cases = summaries.filter((_, index) => !loaded[index]).map((summary) => unloadedCase(summary, language));
   for (const row of await loadRecallRows(user, isWanted, load)) {
@@ -51,8 +52,17 @@ async function loadCases(user: User, language: Language): Promise<RecallCase[]> 
   return cases.toSorted((a, b) => rank(a) - rank(b) || (b.order?.timeMs ?? 0) - (a.order?.timeMs ?? 0));
 }
 
-const isUnfinished = ({ open, unreached, setAside, unconfirmed }: Summary): boolean =>
-  open + unreached + setAside + unconfirmed > 0;
+/** Returns the holders whose work the user follows. After a recall is closed, only the member's own work is left. */
+const followed = (
+  { holders, closed_ms: closed, is_ordered: isOrdered }: Schema<"RecallProgress">,
+  user: User,
+): Schema<"HolderProgress">[] =>
+  holders.filter(
+    (holder) => holder.member === user.member || (!closed && (isOrdered || isAffected(summarise([holder])))),
+  );
+
+const isUnfinished = ({ open, unreached, setAside, silent }: Summary): boolean =>
+  open + unreached + setAside + silent > 0;
 
 function batchCase(row: RecallRow, user: User, language: Language): RecallCase {
   const { scope, state, recall, progress } = row;
@@ -62,7 +72,7 @@ function batchCase(row: RecallRow, user: User, language: Language): RecallCase {
     state,
     order: recall?.order,
     isLetter: false,
-    progress: progress && { own: summariseOwn(progress, user.member), all: summarise(progress.holders) },
+    progress: progress && { own: summariseOwn(progress, user.member), all: summarise(followed(progress, user)) },
     toTrace: 0,
     toIdentify: (progress && summariseOwn(progress, user.member).patients?.unidentified) ?? 0,
   };
@@ -74,7 +84,7 @@ function letterCase(details: LetterDetails, rows: RecallRow[], user: User, langu
   const whole = new Set(rows.filter(({ scope }) => scope.lot === undefined).map(({ scope }) => scope.product));
   const holders = rows
     .filter(({ scope }) => scope.lot === undefined || !whole.has(scope.product))
-    .flatMap(({ progress }) => progress?.holders ?? []);
+    .flatMap(({ progress }) => (progress ? followed(progress, user) : []));
   const isOpen = letter.status === "open";
   // A patient may have got several of the batches, so their numbers cannot be added up.
   const ofPatients = {

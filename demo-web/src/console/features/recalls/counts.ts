@@ -23,8 +23,10 @@ export interface Summary {
   /** The collected packs that wait to be returned or destroyed. */
   setAside: number;
   missing: number;
-  /** Packs in quarantine at members of other nodes, which alone know whether they have left the shelf. */
+  /** Packs in quarantine at members that have not reported, which alone know whether they have left the shelf. */
   unconfirmed: number;
+  /** Members whose node has not answered. They may have stock that no figure includes. */
+  silent: number;
   /** All packs to account for. */
   total: number;
   /** Packs dispensed by holders that do not report their patients to this node. */
@@ -68,6 +70,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     setAside: handled - counts.returned - counts.destroyed,
     missing,
     unconfirmed,
+    silent: new Set(holders.filter(({ collection }) => !collection).map(({ member }) => member)).size,
     total: open + collected + missing + unconfirmed,
     unreported: addCounts(holders.filter((holder) => !holder.patients)).dispensed,
     patients: reports.length > 0 ? patients : undefined,
@@ -75,7 +78,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
   };
 }
 
-/** Returns a holder's collection or, for a member of another node, the part of it that the ledger shows. */
+/** Returns a holder's collection or, if it has not reported, the part of it that the ledger shows. */
 function collectionOf(holder: Schema<"HolderProgress">): Schema<"RecallCollection"> {
   const { on_hand, in_transit, returned, destroyed } = addCounts([holder]);
   return holder.collection ?? { uncollected: on_hand + in_transit, collected: returned + destroyed, missing: 0 };
@@ -90,5 +93,5 @@ export const isAffected = ({ counts, patients }: Summary): boolean =>
   STAGES.some((stage) => counts[stage] > 0) || Boolean(patients?.affected);
 
 /** Returns true if somebody may have got the goods who is not among the counted patients. */
-export const hasUnlisted = ({ patients, unreported }: Summary): boolean =>
-  Boolean(unreported || patients?.unknown || patients?.without_patient || patients?.unidentified);
+export const hasUnlisted = ({ patients, unreported, silent }: Summary): boolean =>
+  Boolean(silent || unreported || patients?.unknown || patients?.without_patient || patients?.unidentified);

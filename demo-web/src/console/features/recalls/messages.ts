@@ -168,6 +168,18 @@ export const MESSAGES = defineMessages({
     "{name}: other holders have {count} pack to collect|{name}: other holders have {count} packs to collect",
     "{name}：其他单位尚有 {count} 件未下架",
   ],
+  todoSilent: [
+    "{name}: {count} member has not reported|{name}: {count} members have not reported",
+    "{name}：{count} 家单位未上报",
+  ],
+  silent: [
+    "Members that have not reported: {count}. They may have more stock and patients.",
+    "{count} 家单位未上报，可能还有未计入的库存和患者。",
+  ],
+  response: ["Response", "上报情况"],
+  working: ["In progress", "处理中"],
+  completed: ["Complete", "已完成"],
+  asOf: ["as of {time}", "截至 {time}"],
   todoUnknown: ["{name}: check your stock, the progress could not be loaded", "{name}：进度加载失败，请核查库存"],
   todoRecent: ["{name}: do not use", "{name}：请勿使用"],
   collectedOf: ["Packs collected: {done} of {total}", "已下架：{done} / {total} 件"],

@@ -10,7 +10,7 @@ import { DataTable } from "../../components/data_table.js";
 import { StatusTag } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
 import { quantityText } from "../../components/quantity.js";
-import { formatNumber } from "../../i18n/format.js";
+import { formatNumber, formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
@@ -24,7 +24,7 @@ import { MESSAGES } from "./messages.js";
 /** The share of packs that are collected, and of patients who are reached. */
 export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { collected, missing, unconfirmed, patients, counts, unreported } = summary;
+  const { collected, missing, unconfirmed, patients, counts, unreported, silent } = summary;
   const onRecord = patients?.affected ?? 0;
   const unknown = patients?.unknown ?? 0;
   const withoutPatient = patients?.without_patient ?? 0;
@@ -34,6 +34,7 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
     { text: "reachedOf", done: patients?.reached ?? 0, total: patients?.affected ?? 0 },
   ] as const;
   const warnings = [
+    silent > 0 && t("silent", { count: silent }),
     missing > 0 && t("missingPacks", { count: missing }),
     unconfirmed > 0 && t("unconfirmed", { count: unconfirmed }),
     unknown > 0 && t("patientUnknown", { count: unknown }),
@@ -147,7 +148,7 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
   const t = useMessages(MESSAGES);
   const nameOf = useMemberNames();
   const rows = holders
-    .map((holder) => ({ member: holder.member, ...summarise([holder]) }))
+    .map((holder) => ({ member: holder.member, holder, ...summarise([holder]) }))
     .toSorted((a, b) => b.open - a.open);
   if (rows.length === 0) return <Card size="small">{t("nobodyAffected")}</Card>;
   return (
@@ -156,7 +157,7 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
         <Figures summary={summarise(holders)} isOverall={holders.length > 1} />
       </Card>
       <Card size="small" title={<h2>{t("holders")}</h2>}>
-        <FlowDiagram holders={holders} />
+        <FlowDiagram holders={rows.filter(isAffected).map(({ holder }) => holder)} />
         <p className="secondary">{t("returnsInTable")}</p>
         <DataTable
           rows={rows}
@@ -170,12 +171,18 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
               value: ({ member }) => nameOf(member),
               render: ({ member }) => <Link to={paths.member(member)}>{nameOf(member)}</Link>,
             },
+            { title: t("response"), render: ({ holder }) => <Response holder={holder} /> },
             ...STAGES.map((stage) => ({
               title: t(stage),
               align: "right" as const,
               value: ({ counts }: Summary) => counts[stage],
+              render: ({ counts, silent }: Summary) => (silent && !counts[stage] ? "?" : formatNumber(counts[stage])),
             })),
-            { title: t("collected"), align: "right", render: ({ collected, total }) => `${collected} / ${total}` },
+            {
+              title: t("collected"),
+              align: "right",
+              render: ({ collected, total, silent }) => (silent ? "?" : `${collected} / ${total}`),
+            },
             {
               title: t("patientsReached"),
               align: "right",
@@ -188,9 +195,22 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
   );
 }
 
+function Response({ holder }: { holder: Schema<"HolderProgress"> }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const { collection, completed_ms: completed, reported_ms: reported } = holder;
+  if (!collection) return <StatusTag tone="warning">{t("notReported")}</StatusTag>;
+  return (
+    <>
+      <StatusTag tone={completed ? "success" : "neutral"}>{t(completed ? "completed" : "working")}</StatusTag>
+      {reported && <div className="secondary">{t("asOf", { time: formatTime(reported) })}</div>}
+    </>
+  );
+}
+
 function ReachedPatients({ summary }: { summary: Summary }): ReactNode {
   const t = useMessages(MESSAGES);
   const { patients, counts } = summary;
+  if (!patients && !summary.silent && counts.dispensed === 0) return "–";
   if (!patients || (patients.affected === 0 && counts.dispensed > 0))
     return <span className="secondary">{t("notReported")}</span>;
   return (

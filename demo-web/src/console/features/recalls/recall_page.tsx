@@ -25,6 +25,7 @@ import {
   useRecall,
 } from "./api.js";
 import { BatchPatients, UnreceivedBatchPage } from "./batch_patients.js";
+import { ClosingButtons, ClosingNotice } from "./closing.js";
 import { isAffected, summariseOwn } from "./counts.js";
 import { className, kindName, KindTag, recallName, useCauseNames } from "./labels.js";
 import { LetterNotice } from "./letters/letter_notice.js";
@@ -94,6 +95,7 @@ function Content({ recall }: { recall: Recall }): ReactNode {
           }
         />
       )}
+      {progress.data && <ClosingNotice progress={progress.data} />}
       {progress.data && <LostDispensings progress={progress.data} />}
       {!mayListRecipients(user) ? (
         overview
@@ -182,6 +184,7 @@ function Actions({ recall }: { recall: Recall }): ReactNode {
           {form(endingLabel(ending, state))}
         </Button>
       ))}
+      {progress && <ClosingButtons progress={progress} />}
       {hasWork && user.may("post /v1/packs/return") && (
         <LinkButton to={`/recalls/return?${query}`}>{t("returnPacks")}</LinkButton>
       )}

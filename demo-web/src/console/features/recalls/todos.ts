@@ -61,6 +61,7 @@ function stepsOf(
     ...urgent.map((step, index) => ({ ...step, count: index === 0 ? 1 : 0 })),
     ...todo("info", "todoReturn", own.setAside),
     ...todo("warning", "todoHolders", all.open - own.open),
+    ...todo("warning", "todoSilent", all.silent),
   ];
 }
 

@@ -166,7 +166,11 @@ function LineFields({ index, line, name, currency }: LineProps): ReactNode {
         </Form.Item>
       )}
       {(lot !== line.lot || (canSplit && restLot)) && (
-        <Form.Item name={["lines", index, "expiry"]} label={common("expiry")} extra={t("batchHint")}>
+        <Form.Item
+          name={["lines", index, "expiry"]}
+          label={common("expiry")}
+          extra={t(lot === line.lot ? "splitHint" : "batchHint")}
+        >
           <Input type="date" />
         </Form.Item>
       )}
@@ -217,6 +221,10 @@ export const CORRECTION = defineMessages({
   ],
   late: ["Late entry: the goods arrived on {time}. Reason: {reason}", "补录：实际到货时间 {time}。原因：{reason}"],
   withoutOrder: ["These goods were not for order {order}", "本单药品不属于订单 {order}"],
+  splitHint: [
+    "Check the date on the pack. Patients so far count as possibly having either batch.",
+    "请核对包装上的有效期。已领药的患者按可能涉及两个批号处理。",
+  ],
   restLot: ["Batch of the other packs", "调减部分的实际批号"],
   restHint: ["Leave it empty if they never arrived.", "调减部分并未到货的，不必填写。"],
   packs: ["Whole packs", "整包装数"],

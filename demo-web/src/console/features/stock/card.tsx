@@ -15,6 +15,7 @@ import { batchColumn, quantityColumn } from "./columns.js";
 import { JournalCheck } from "./journal_check.js";
 import { MESSAGES } from "./messages.js";
 import { useLocationNames } from "./queries.js";
+import { ReverseButton } from "./reverse_button.js";
 
 type Entry = Schema<"StockCardEntry"> & { key: number };
 
@@ -52,6 +53,7 @@ export function StockCard(): ReactNode {
 function Movements({ filter }: { filter: { product: string; lot?: string } }): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
+  const user = useUser();
   const locationOf = useLocationNames();
   const card = useInfiniteQuery({
     queryKey: ["stock", "card", filter],
@@ -61,7 +63,7 @@ function Movements({ filter }: { filter: { product: string; lot?: string } }): R
     getNextPageParam: ({ next }) => next?.toString(),
     select: ({ pages }) => pages.flatMap(({ entries }) => entries).map((entry, key) => ({ ...entry, key })),
   });
-  const columns: Column<Entry>[] = [
+  const columns: (Column<Entry> | false)[] = [
     { title: common("time"), width: 150, value: (entry) => formatTime(entry.time_ms) },
     { title: t("entryKind"), value: (entry) => t(kindOf(entry)) },
     batchColumn(common),
@@ -71,6 +73,10 @@ function Movements({ filter }: { filter: { product: string; lot?: string } }): R
     quantityColumn(t(filter.lot ? "batchBalance" : "remaining"), (entry) => entry.balance),
     { title: t("document"), value: documentOf },
     { title: t("staff"), value: ({ staff, countersigner }) => [staff, countersigner].filter(Boolean).join(" + ") },
+    user.may("post /v1/stock/reverse") && {
+      title: common("actions"),
+      render: (entry) => entry.removal && <ReverseButton number={entry.removal} entry={entry} />,
+    },
   ];
   return (
     <>

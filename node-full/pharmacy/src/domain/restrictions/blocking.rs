@@ -1,7 +1,7 @@
 //! Applies [`Usability`] to events on packs and cases, for the restrictions that the ledger's rules cannot see.
 
 use super::{
-    boxes,
+    boxes, handed_over,
     notices::covering,
     spoiled,
     usability::{Purpose, RecalledSerials, Restriction, Usability},
@@ -105,7 +105,10 @@ impl<'a> EventCheck<'a> {
     }
 
     fn of_box(&mut self, pack: &PackId) -> Result<Option<Restriction>> {
-        if self.purpose() == Some(Purpose::HandOut) && boxes::is_suspect(&self.index, self.member, pack)? {
+        if self.purpose() == Some(Purpose::HandOut)
+            && (boxes::is_suspect(&self.index, self.member, pack)?
+                || handed_over::is_waiting(self.index.view(), self.member, pack)?)
+        {
             return Ok(Some(Restriction::Hold));
         }
         Ok(self.serials_of(&pack.product)?.find(&pack.serial).cloned())

@@ -165,7 +165,9 @@ fn recalled_boxes(node: &Node, member: MemberId) -> Result<BTreeSet<PackId>> {
     }
     let mut packs = BTreeSet::new();
     for product in &products {
-        for (pack, _) in Usability::new(node, index, member).mixed_boxes(product)? {
+        for (pack, _) in
+            Usability::new(node, index, member).mixed_boxes(product)?.into_iter().filter(|it| it.1.is_recall())
+        {
             packs.extend(index.canonical_pack(&pack)?);
         }
     }

@@ -3,6 +3,7 @@
 pub mod blocking;
 pub(crate) mod boxes;
 pub mod enforcement;
+pub mod handed_over;
 pub mod holds;
 pub mod letters;
 pub(crate) mod lookalikes;

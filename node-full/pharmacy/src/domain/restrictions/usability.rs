@@ -177,25 +177,26 @@ impl<'a> Usability<'a> {
             let SafetyScope::Serial(serial, _) = &order.key.scope else { continue };
             serials.0.entry(serial_key(serial)).or_insert_with(|| Restriction::listed(&order.key.scope, state));
         }
-        for (pack, recall) in self.mixed_boxes(product)? {
-            serials.0.entry(serial_key(&pack.serial)).or_insert(recall);
+        for (pack, restriction) in self.mixed_boxes(product)? {
+            serials.0.entry(serial_key(&pack.serial)).or_insert(restriction);
         }
         Ok(serials)
     }
 
-    /// Lists the boxes from mixed stock that may be of a recalled batch.
+    /// Lists the boxes from mixed stock that may be of a batch that must not be used.
     pub(crate) fn mixed_boxes(&self, product: &ProductCode) -> Result<Vec<(PackId, Restriction)>> {
         let mut found = Vec::new();
         for lot in mixed::hidden_lots(&self.index, self.member, product)? {
-            let recall = match self.restrictions(product, &lot)?.into_iter().find(Restriction::is_recall) {
+            let worst = match self.restrictions(product, &lot)?.into_iter().max_by_key(Restriction::is_recall) {
                 Some(Restriction::Ledger { state, level, .. }) => {
                     Restriction::Ledger { state, level, is_direct: false }
                 }
-                Some(notice) => notice,
+                Some(Restriction::Expired { .. }) => Restriction::Expired { is_direct: false },
+                Some(other) => other,
                 None => continue,
             };
             let packs = mixed::boxes(self.index.view(), &(self.member, product.clone(), lot))?;
-            found.extend(packs.into_iter().map(|pack| (pack, recall.clone())));
+            found.extend(packs.into_iter().map(|pack| (pack, worst.clone())));
         }
         Ok(found)
     }

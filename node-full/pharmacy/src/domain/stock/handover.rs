@@ -1,4 +1,4 @@
-//! Warns about goods that have just been handed on, if they cannot be told from a recalled medicine.
+//! Warns about goods that have just been handed on, if the node cannot rule out that they are recalled.
 //!
 //! The movement is already booked, so a failure to compare them warns too, and does not fail the request.
 
@@ -9,7 +9,10 @@ use crate::domain::{
 };
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
-use medproof_platform::api::{names, problem::Problem, warning::Warning};
+use medproof_platform::{
+    api::{names, problem::Problem, warning::Warning},
+    submit::network,
+};
 use std::collections::BTreeSet;
 
 /// Returns the warning for scanned packs and cases.
@@ -37,6 +40,11 @@ pub fn booking_warning(node: &Node, member: MemberId, entries: &[JournalEntry]) 
     warning(node, member, |_| {
         entries.iter().map(|it| Ok((names::product(&it.product)?, names::lot(&it.lot)?))).collect()
     })
+}
+
+/// Returns the warning for a node that may have missed a recall.
+pub fn outage_warning(node: &Node) -> Option<Warning> {
+    network::is_cut_off(node).then_some(Warning::RecallsUnknown)
 }
 
 fn warning(

@@ -1,6 +1,6 @@
 //! Late entries: receipts and dispensings that staff enter from paper after they have happened.
 
-use super::counted::service::checked_text;
+use super::{counted::service::checked_text, notes::MovementNote};
 use jiff::{Timestamp, civil::DateTime};
 use medproof_basics::{
     alert::Alert,
@@ -97,6 +97,18 @@ pub(crate) fn real_time(
     booked: UnixMillis,
 ) -> NodeResult<UnixMillis> {
     Ok(LATE_REQUESTS.get(rows, &request)?.map_or(booked, |late| UnixMillis(late.time_ms)))
+}
+
+/// Returns the real time of an event that was booked at `booked`, which differs if it is a part of a late receipt.
+pub(crate) fn arrival_time(
+    rows: &impl Readable,
+    (member, request): (MemberId, Digest),
+    booked: UnixMillis,
+) -> NodeResult<UnixMillis> {
+    match MovementNote::find(rows, member, &request)? {
+        Some(MovementNote::Receipt(_, id)) => real_time(rows, (member, Digest(id)), booked),
+        _ => Ok(booked),
+    }
 }
 
 /// Parses a time. A date alone would not tell whether that day's stocktake came first.

@@ -51,13 +51,19 @@ impl BatchAccount {
     /// Returns its amount, and the correction of the remaining stock.
     pub(super) fn adjust(&mut self, units: i64, is_reversal: bool) -> (Amount, Amount) {
         let is_opposite = |step: &&mut Step| matches!(step, Step::Adjustment(it) if it.signum() == -units.signum());
-        match is_reversal.then(|| self.steps.iter_mut().rfind(is_opposite)).flatten() {
-            Some(Step::Adjustment(earlier)) => *earlier += units,
-            _ => self.record(Step::Adjustment(units)),
+        let before = self.holding;
+        self.adjusted_cost = self.adjusted_cost.filter(|_| is_reversal).or(before.cost);
+        let earlier = self.adjusted_cost.filter(|cost| Some(*cost) != before.cost).map(|cost| cost.times(units));
+        if let Some(Step::Adjustment(reversed)) =
+            is_reversal.then(|| self.steps.iter_mut().rfind(is_opposite)).flatten()
+        {
+            *reversed += units;
+            self.holding.cost = if earlier.is_some() { self.average() } else { before.cost };
+        } else {
+            self.record(Step::Adjustment(units));
         }
-        self.adjusted_cost = self.adjusted_cost.filter(|_| is_reversal).or(self.holding.cost);
-        let change = self.holding.change(units);
-        let earlier = self.adjusted_cost.filter(|cost| Some(*cost) != self.holding.cost).map(|cost| cost.times(units));
+        self.holding.units += units;
+        let change = difference(self.holding.value(), before.value());
         if earlier.is_some() { (earlier, difference(change, earlier)) } else { (change, Some(0)) }
     }
 

@@ -13,7 +13,8 @@ use crate::{
             counted::{
                 service::{
                     batch::signed,
-                    corrections::Correction,
+                    corrections::{COUNT_EXPLAINED, Correction},
+                    dispensing::SHORTFALL_REASON,
                     journal,
                     restatement::RESTATEMENTS,
                     scanned_boxes::{self, BOX_ENTRIES},
@@ -111,6 +112,7 @@ pub(super) fn movements(
     for (row, origin, flows, contents, balance, total) in movements {
         let mut entry = CardEntry {
             reversal: None,
+            removal: (!row.key.is_serialised && flows.written_off + flows.returned > 0).then_some(row.position),
             time_ms: row.time.0,
             kind: if origin.is_correction { "batch_corrected" } else { kind(flows) }.to_owned(),
             product: product_text(&row.key.product),
@@ -173,7 +175,9 @@ struct Origin {
 fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
     let mut origin =
         if row.key.is_serialised { event_origin(book, member, row) } else { entry_origin(book, member, row) }?;
-    if let Some(origin) = &mut origin {
+    // Clients put these two reasons into words.
+    if let Some(origin) = origin.as_mut().filter(|it| it.papers != [COUNT_EXPLAINED] && it.papers != [SHORTFALL_REASON])
+    {
         let late = LATE_MOVEMENTS.get(book.rows(), &(member, row.key.is_serialised, row.position))?;
         origin.papers.extend(late.map(|it| it.remark()));
     }

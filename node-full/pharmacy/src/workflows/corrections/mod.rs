@@ -5,5 +5,6 @@ pub mod expiry;
 mod lines;
 pub mod pack_size;
 pub mod receipt;
+pub mod removal;
 mod restated;
 pub mod scanned;

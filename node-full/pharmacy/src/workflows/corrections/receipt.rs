@@ -380,7 +380,13 @@ impl Correcting<'_, '_> {
         let reason = Some(format!("#{} {}", receipt.number, self.reason));
         let details = EntryDetails { reason, ..original.details };
         let root = (Correction::root(self.journal.tx, member, original.number)?, receipt.time_ms);
-        let number = self.journal.correct_receipt((&batch, site), root, (after - before, after > 0), details);
+        let number = self.journal.correct_quantity(
+            EntryKind::Receipt,
+            (&batch, site),
+            root,
+            (after - before, after > 0),
+            details,
+        );
         let number = number.map_err(|problem| match problem.known() {
             Some(Code::RequestStockShort) => problem.advise("advice.receipt-short"),
             _ => problem,

@@ -78,7 +78,8 @@ pub(crate) async fn act<P: OwnParams>(
         let order = if movement::is_compared(kind) { block_in_place(compare) } else { None };
         let moved =
             scans.iter().zip(&done.left_out).filter(|(_, refusal)| refusal.is_none()).map(|(scan, _)| scan.as_str());
-        let found = [warning, block_in_place(|| handover::scan_warning(&app.node, member, moved))];
+        let outage = if is_handover { handover::outage_warning(&app.node) } else { None };
+        let found = [warning, outage, block_in_place(|| handover::scan_warning(&app.node, member, moved))];
         return Ok(warnings::attach(build_response(&context, kind, done, order), found.into_iter().flatten()));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app.node, request.call.caller, &items));

@@ -69,6 +69,28 @@ pub(crate) async fn progress(
     })?))
 }
 
+/// Declares the member's work on a recall complete.
+pub(crate) async fn complete(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    let caller = context.caller()?;
+    Ok(response::json(&block_in_place(|| service::progress::complete(&app.node, &app.records, caller, &request))?))
+}
+
+/// Closes a recall.
+pub(crate) async fn close(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    let call = request::member_request(&context)?;
+    Ok(response::json(&service::progress::close(app.submitter(), &app.records, &call, &request).await?))
+}
+
 /// A page of recall notices.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct NoticeParams {

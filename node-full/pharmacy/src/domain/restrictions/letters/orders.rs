@@ -26,7 +26,7 @@ use medproof_core::{
 use medproof_ledger::{index::LedgerIndex, node::Node, notices};
 use medproof_platform::{
     api::{invalid, problem::Problem},
-    submit::{Submitter, call::MemberRequest},
+    submit::{Submitter, call::MemberRequest, network},
 };
 use medproof_rules::{
     Rule,
@@ -58,14 +58,22 @@ pub(crate) fn require_authority(
     if is_own { Ok(()) } else { Err(Problem::new(Rule::IssuerOther).because("invalid.recall-use-notice")) }
 }
 
-/// Stores the letter of a recall that is already on the ledger as `target`, unless a repeated request has done so.
-pub(crate) fn adopt(node: &Node, member: MemberId, letter: &RecallLetter, target: Option<&Target>) -> error::Result {
+/// Stores a request's letter, unless a repeated request has done so. `target` is the part that is already on the ledger.
+pub(crate) fn adopt(
+    node: &Node,
+    call: &MemberRequest<'_>,
+    letter: &RecallLetter,
+    target: Option<&Target>,
+) -> error::Result<RecallLetter> {
+    let member = call.caller.member;
     node.db().write(member, |tx| {
-        if store::find(tx, member, &letter.id)?.is_some() {
-            return Ok(());
+        let id = store::REQUESTS.get(tx, &(member, call.id))?.unwrap_or_else(|| letter.id.clone());
+        if let Some(stored) = store::find(tx, member, &id)? {
+            return Ok(stored);
         }
+        store::REQUESTS.set(tx, &(member, call.id), Some(&id).filter(|_| call.id != Digest::ZERO))?;
         target.iter().try_for_each(|target| ORDERED.insert(tx, &key(member, letter, target), &()))?;
-        store::save(tx, member, letter)
+        store::save(tx, member, letter).map(|()| letter.clone())
     })
 }
 
@@ -81,6 +89,10 @@ pub(crate) async fn publish(submitter: Submitter<'_>, member: MemberId, id: &str
     for target in &targets {
         if !ORDERED.contains(&before, &key(member, &letter, target))? {
             is_released = false;
+            // Each attempt signs a new event, which could still arrive after the recall has been lifted.
+            if network::is_cut_off(node) {
+                return Err(Problem::new(Code::NodeQuorum));
+            }
             match order(submitter, member, &letter, target).await {
                 Err(problem) if problem.is_server_error() => return Err(problem),
                 sent => result = result.and(sent),

@@ -112,6 +112,12 @@ impl JournalEntry {
         self.change * size.cast_signed() + loose
     }
 
+    /// Returns true if the entry writes goods off or returns them to the supplier.
+    pub(crate) fn is_removal(&self) -> bool {
+        matches!(self.kind, EntryKind::WriteOff | EntryKind::SupplierReturn)
+            && self.units.map_or(self.change, |it| it.change) < 0
+    }
+
     /// Returns true if the entry changes the quantity of an earlier receipt.
     pub(crate) fn corrects_receipt(&self) -> bool {
         self.kind == EntryKind::Receipt && self.details.serial.is_none() && self.details.reason.is_some()

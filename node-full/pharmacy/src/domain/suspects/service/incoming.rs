@@ -33,6 +33,7 @@ use std::collections::BTreeSet;
 /// Queues the reports that are new on the ledger, and raises the alerts for which there is room.
 pub(super) fn catch_up(node: &Node) -> Result {
     projection::catch_up(node, &IncomingReports(node))?;
+    node.author().members().into_iter().try_for_each(|member| inherit(node, member))?;
     let view = node.view();
     let mut last = None;
     while let Some(((queue, _), ())) = QUEUE.all(&view).after(last.as_ref()).first()? {
@@ -40,6 +41,37 @@ pub(super) fn catch_up(node: &Node) -> Result {
         last = Some((queue, LeafIndex(u64::MAX)));
     }
     Ok(())
+}
+
+/// Queues the earlier reports for a member that has become a regulator, or may have taken a product over.
+fn inherit(node: &Node, member: MemberId) -> Result {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let before = INHERITED.get(&view, &member)?.unwrap_or_default();
+    let takeovers = events_of(&index, &[number::PRODUCT_TAKE_OVER], before.1, usize::MAX)?;
+    let duties @ (sees_all, _) = (is_regulator(&index, member)?, takeovers.last().map_or(before.1, |last| last + 1));
+    if duties == before {
+        return Ok(());
+    }
+    let filter = alert::AlertFilter { member, cause: Some(CAUSE), only_open: false, before: None };
+    let alerts = alert::newest(&view, filter, usize::MAX)?;
+    let seen: BTreeSet<_> = alerts.iter().filter_map(|it| it.details.get("index")?.as_u64()).collect();
+    let end = IncomingReports(node).cursor().get(&view)?.unwrap_or(0);
+    let mut earlier = events_of(&index, &[number::SUSPICION], 0, usize::MAX)?;
+    earlier.retain(|position| *position < end && !seen.contains(position));
+    node.db().write(QUEUE.name(), |tx| {
+        for position in earlier.into_iter().map(LeafIndex) {
+            let (reporter, report) = read(&index, position)?;
+            let mut is_concerned = sees_all;
+            for pack in &report.packs.0 {
+                is_concerned |= index.product(&pack.product)?.is_some_and(|(_, product)| product.issuer == member);
+            }
+            if is_concerned && member != reporter {
+                QUEUE.insert(tx, &((member, reporter), position), &())?;
+            }
+        }
+        INHERITED.insert(tx, &member, &duties)
+    })
 }
 
 /// Makes room for the reporter's next report, if `alert` came from the ledger.
@@ -166,6 +198,9 @@ pub(super) const CAUSE: &str = "suspicion";
 
 /// The log indexes of the reports that wait for an alert.
 const QUEUE: Table<(QueueId, LeafIndex), ()> = Table::new("suspect-queue");
+
+/// Whether each member was a regulator when it last inherited reports, and the position after the newest takeover.
+const INHERITED: Table<MemberId, (bool, u64)> = Table::new("suspect-inherited");
 
 /// The IDs of the open alerts.
 const OPEN: Table<(QueueId, String), ()> = Table::new("suspect-open");

@@ -18,7 +18,7 @@ use crate::{
                 service::{
                     batch::{Batch, expiry_mismatch, signed},
                     box_contents,
-                    corrections::Correction,
+                    corrections::{Correction, Moment},
                     journal::{self, BATCH_ENTRIES},
                     scan,
                     scanned_boxes::{self, BOX_ENTRIES},
@@ -39,6 +39,7 @@ use medproof_basics::{
 use medproof_core::{
     hash::Digest,
     identity::{Day, Lot, MemberId, PackId, ProductCode},
+    leaf::State,
 };
 use medproof_ledger::{
     index::LedgerIndex,
@@ -146,7 +147,10 @@ pub(crate) fn check(node: &Node, call: &MemberRequest<'_>, pack: &PackId) -> Res
     if let Some(first) = Usability::new(node, index, call.caller.member).restrictions(&pack.product, &lot)?.first() {
         return Err(first.problem().advise("advice.restricted-batch"));
     }
-    call.check(node, act(&index, pack, &lot)?)?;
+    call.check(node, act(&index, pack, &lot)?).map_err(|problem| match problem.known() {
+        Some(Code::Rule(Rule::State(State::Recalled, _))) => problem.advise("advice.restricted-batch"),
+        _ => problem,
+    })?;
     Ok(lot)
 }
 
@@ -332,8 +336,12 @@ pub(super) fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) 
         let stock = journal.stock(right, site)?;
         let has_box = stock.free() >= stock.contents.size() && !is_adjusted_since(journal, right, &taken)?;
         if (has_box || is_counted(right)?) && (is_counted(&wrong)? || !is_adjusted_since(journal, &wrong, &taken)?) {
+            let is_sorted = is_counted(&wrong)?;
             let returned = signed(journal.stock(&wrong, site)?.contents.size());
             journal.amend((&wrong, site), &taken, returned, BATCH_CORRECTED)?;
+            if !is_sorted {
+                journal.reopen_mixes(&wrong, site, Moment::time_of(journal.tx, member, &taken)?)?;
+            }
             let number = journal.amend((right, site), &taken, -signed(stock.contents.size()), BATCH_CORRECTED)?;
             return Ok(BOX_ENTRIES.insert(journal.tx, &key, &number)?);
         }

@@ -120,7 +120,8 @@ pub(super) fn book(
         handout.link(
             &link_key(node, member, &call.id, batch),
             &Goods { product: &batch.product, lot: Some(batch.lot.clone()), contents, units, counted_box },
-        )
+        )?;
+        if counted_box.is_none() { handout.require_new_paper(batch, units) } else { Ok(()) }
     };
     let dispensing = journal::dispense(node, booking(call), demand, link)?;
     if let Some(pack) = counted_box {

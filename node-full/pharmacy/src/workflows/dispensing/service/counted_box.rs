@@ -12,7 +12,7 @@ use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
         restrictions::{
-            mixed, stock_holds,
+            handed_over, mixed, stock_holds,
             usability::{Purpose, Restriction, Usability},
         },
         stock::{
@@ -55,10 +55,7 @@ use medproof_core::{
     identity::{MemberId, PackId},
     leaf::{Leaf, State},
 };
-use medproof_ledger::{
-    index::LedgerIndex,
-    items::{self, ItemReference},
-};
+use medproof_ledger::index::LedgerIndex;
 use medproof_platform::{
     api::{names, problem::Problem, warning::Warning},
     job::{self, Job},
@@ -67,7 +64,7 @@ use medproof_platform::{
 use medproof_records::DispensingKey;
 use medproof_rules::{
     RefusedObjectKind, Rule,
-    body::{Act, Capacity, DispensedPortion, EventBody, ItemsAtSite, PartialDispenseBody, SiteId},
+    body::{Capacity, EventBody, SiteId},
 };
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -368,7 +365,15 @@ impl Job for Identification<'_> {
         let index = LedgerIndex::new(&view);
         let path = index.paths().pack(pack);
         let is_recorded = matches!(index.leaf(&path)?, Some(Leaf::Pack(leaf)) if index.pack_whereabouts(&path, &leaf)?.member == *member);
-        if !is_recorded {
+        if is_recorded {
+            for (id, amount, _) in &intent.late {
+                handed_over::queue(
+                    tx,
+                    &(*member, pack.clone(), Digest(*id)),
+                    (SiteId(node.config().member.site), *amount),
+                )?;
+            }
+        } else {
             let booking = Booking { member: *member, staff: &intent.subject, request: Digest::ZERO };
             writer::append_once(tx, node, booking, EntryKind::Receipt, |journal| put_back(journal, pack, &intent))?;
         }
@@ -389,24 +394,7 @@ impl Identification<'_> {
             return Ok(());
         }
         let site = SiteId(self.0.node.config().member.site);
-        let (items, left) = {
-            let view = self.0.node.view();
-            let index = LedgerIndex::new(&view);
-            (
-                items::resolve(&index, Capacity::Holder, &[ItemReference::Pack(pack.clone())])?.items,
-                index.quantity_left(pack)?,
-            )
-        };
-        let part = NonZeroU16::new(amount)
-            .filter(|_| left != Some(amount))
-            .zip(items.packs.first().and_then(|item| item.salt));
-        let act = match part {
-            Some((amount, salt)) => Act::DispensePartly(PartialDispenseBody {
-                site,
-                portions: vec![DispensedPortion { pack: pack.clone(), salt, amount }],
-            }),
-            None => Act::Dispense(ItemsAtSite { site, items }),
-        };
+        let act = handed_over::dispensing(&LedgerIndex::new(&self.0.node.view()), pack, (site, amount))?;
         call.send(self.0, EventBody::new(call.id, act), Some(Capacity::Holder)).await.map(drop)
     }
 }

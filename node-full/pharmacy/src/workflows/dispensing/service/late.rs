@@ -13,8 +13,10 @@ use crate::{
         stock::{
             counted::{
                 service::{
-                    batch::Batch,
+                    batch::{Batch, signed},
+                    corrections::Moment,
                     dispensing::{Dispensing, dispense_from_pack},
+                    journal::{self, BATCH_ENTRIES},
                     location, returned_boxes, writer,
                 },
                 types::EntryKind,
@@ -43,7 +45,7 @@ use medproof_core::{
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::{
-    api::{problem::Problem, warning::Warning},
+    api::{invalid, problem::Problem, warning::Warning},
     history,
 };
 use medproof_rules::{
@@ -89,6 +91,28 @@ impl Handout<'_> {
             self.node.db().write(member, |tx| changes::note(tx, member, &batch.product))?;
         }
         Ok(FINDINGS.get(&self.node.view(), &(member, self.call.id))?.unwrap_or_default())
+    }
+
+    /// Refuses a late entry that the patient already has. After a stocktake, not even the stock would show it twice.
+    pub(super) fn require_new_paper(&self, batch: &Batch, units: u64) -> Result<(), Problem> {
+        let Some(late) = self.late else { return Ok(()) };
+        let member = self.call.caller.member;
+        let view = self.node.view();
+        let own = counted::link_key(self.node, member, &self.call.id, batch);
+        for key in BATCH_ENTRIES.under(&view, &batch.key(member)).descending().keys() {
+            let entry = journal::entry(&view, member, key?.3)?;
+            if entry.time_ms < late.time_ms {
+                break;
+            }
+            if entry.units.is_some_and(|it| it.change == -signed(units))
+                && Moment::time_of(&view, member, &entry)? == late.time_ms
+                && let Some(earlier) = Dispensing::of_entry(&view, member, &entry)?.filter(|it| !it.is_mistake)
+                && self.records.is_same_patient(&own, &earlier.link_key(&LedgerIndex::new(&view))?)?
+            {
+                return Err(invalid::value("happened_at", &late.time, "invalid.late-twice"));
+            }
+        }
+        Ok(())
     }
 
     /// Fails if the goods must not be handed out now, or at the entry's real time.

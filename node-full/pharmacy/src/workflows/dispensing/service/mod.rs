@@ -33,7 +33,7 @@ use crate::{
         pack_history as history,
         pack_history::HistoryReader,
         prescriptions::entry::patient_id,
-        restrictions::letters::unidentified,
+        restrictions::{handed_over::REFUSED, letters::unidentified},
         scanned,
         settings::{self, PharmacySettings},
         stock::{
@@ -183,7 +183,7 @@ pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
         Some(done) => done,
         None => hand_out(submitter, &handout, params).await?,
     };
-    done.warnings.extend(warnings);
+    done.warnings.extend(warnings.into_iter().chain(handover::outage_warning(node)));
     done.warnings.extend(handout.report_late()?);
     // The dispensing is booked, so a failure to find its warnings must not fail the request.
     if records.is_deceased(call.caller.member, patient).unwrap_or(false) {
@@ -340,7 +340,9 @@ fn response(
         returned: dispensing.returned,
         quantity: contents.quantity(dispensing.amount),
         returned_quantity: contents.quantity(dispensing.returned),
-        warnings: Vec::new(),
+        warnings: Vec::from_iter(
+            REFUSED.get(&node.view(), &(dispensing.head.member, dispensing.id))?.map(|()| Warning::UnusableStock),
+        ),
         staff: RequestActor::find(&node.view(), dispensing.head.member, &dispensing.id)?.map(|actor| actor.subject),
         record: record.map(|record| record.to_string()),
         record_type: record_type.map(|kind| kind.name().to_owned()),

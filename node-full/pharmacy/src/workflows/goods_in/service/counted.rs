@@ -11,10 +11,13 @@ use crate::{
             counted::service::{
                 Arrival, BookedLine, Delivery, append_receipt,
                 batch::{Amount, Batch},
+                holds::hold_on_hand,
                 writer::JournalWriter,
             },
-            late::LATE_REQUESTS,
+            inventory::service::book::Location,
+            late::{LATE_REQUESTS, LateEntry},
         },
+        temperature::has_excursion,
     },
     workflows::goods_in::types::ReceiptAction,
 };
@@ -22,7 +25,7 @@ use medproof_basics::{alert::Alert, code::Code, identifiers::product_text, messa
 use medproof_ledger::node::Node;
 use medproof_platform::api::problem::Problem;
 use serde_json::json;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 /// Appends the receipts, and puts on hold what a contract quarantines.
 pub(super) fn book(
@@ -47,6 +50,7 @@ pub(super) fn book(
     let late = LATE_REQUESTS.get(journal.tx, &(journal.booking.member, journal.booking.request))?;
     let usual = if source == Source::Opening { Arrival::Opening } else { Arrival::Now };
     append_receipt(node, journal, (papers, late.as_ref().map_or(usual, Arrival::Late)), &lines)?;
+    late.iter().try_for_each(|late| hold_spoiled(node, journal, plan, late))?;
     for (line, sentence) in quarantined {
         let batch = Batch::find(&journal.index, &line.product, &line.lot)?;
         let contents = journal.stock(&batch, line.site)?.contents;
@@ -70,9 +74,42 @@ pub(super) fn book(
     Ok(())
 }
 
+/// Puts late goods on hold if their location has had an excursion since. For packs with serials, that is their batch.
+fn hold_spoiled(node: &Node, journal: &JournalWriter<'_>, plan: &Plan, late: &LateEntry) -> Result<(), Problem> {
+    let member = journal.booking.member;
+    let mut goods = BTreeSet::new();
+    for line in plan.lines.iter().filter(|it| !matches!(it.outcome, Ok(ReceiptAction::InStock))) {
+        let is_counted = matches!(line.outcome, Ok(ReceiptAction::Count));
+        goods.extend(line.contents.iter().map(|(product, lot, _)| (product, lot, line.site, is_counted)));
+    }
+    for (product, lot, site, is_counted) in goods {
+        if !has_excursion(&journal.index, (member, Location::of_site(node, site)), product, late.time_ms)? {
+            continue;
+        }
+        let batch = Batch::find(&journal.index, product, lot)?;
+        let new_hold =
+            || Ok(StoredHold { note: Some(IMPORT_AGAIN.into()), ..journal.new_hold(HoldReason::Temperature)? });
+        if is_counted {
+            hold_on_hand(journal, &batch, &[site], new_hold)?;
+        } else {
+            StoredHold { lot: Some(lot.as_str().into()), ..new_hold()? }.save(journal.tx, member, &batch.product)?;
+        }
+        let late = LateEntry { reason: format!("{} · {IMPORT_AGAIN}", late.reason), ..late.clone() };
+        late.alert(
+            journal.tx,
+            (member, journal.booking.staff, journal.now),
+            (product, Some(lot)),
+            Code::NodeStockHeld.as_str(),
+        )?;
+    }
+    Ok(())
+}
+
 fn booked_line(planned: &PlannedLine) -> Option<BookedLine> {
     let (product, lot, packs) =
         planned.contents.first().filter(|_| matches!(planned.outcome, Ok(ReceiptAction::Count)))?.clone();
     let amount = Amount { packs: packs.into(), loose: planned.loose };
     Some(BookedLine { product, lot, site: planned.site, amount, expiry: None, hold: None, scanned_box: None })
 }
+
+const IMPORT_AGAIN: &str = "请重新导入该库位的温度记录 / Import this location's temperature log again";

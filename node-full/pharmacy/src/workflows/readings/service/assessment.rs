@@ -3,11 +3,12 @@
 use super::{
     curve::{Curve, period_ms, reading},
     file::LoggerFile,
+    handled::{HANDLED, HandledKey},
     limits,
     lookup::index_error,
     monitored::Monitored,
     periods::Periods,
-    storage::{self, HANDLED, HandledKey},
+    storage,
 };
 use crate::{
     domain::{medicines::service::own::BatchKey, stock::inventory::service::book::Location},

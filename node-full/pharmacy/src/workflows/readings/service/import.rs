@@ -7,11 +7,13 @@ use super::{
     assessment::{Assessment, range},
     counted,
     counted_history::BatchHistory,
-    file, incident, is_quarantined, ledger,
+    file,
+    handled::HANDLED,
+    incident, is_quarantined, ledger,
     monitored::Stock,
     periods::Periods,
     plan::Plan,
-    storage::{self, HANDLED, OF_BATCHES, OF_LOCATIONS},
+    storage::{self, OF_BATCHES, OF_LOCATIONS},
 };
 use crate::{
     domain::{

@@ -1,6 +1,6 @@
 //! Raises the alert for a log, and stores which stock it is about. Neither names a patient.
 
-use super::{monitored::Stock, named, plan::Plan, storage::HANDLED};
+use super::{handled::HANDLED, monitored::Stock, named, plan::Plan};
 use crate::{
     domain::medicines::service::links,
     workflows::readings::types::{ReadingsImportResult, TemperatureFinding},

@@ -10,10 +10,10 @@ mod counted;
 mod counted_history;
 mod curve;
 mod file;
+mod handled;
 mod import;
 mod incident;
 mod ledger;
-mod limits;
 mod located;
 pub mod lookup;
 mod monitored;
@@ -22,9 +22,14 @@ mod patients;
 mod periods;
 mod plan;
 mod series;
-mod storage;
 
-use crate::{domain::scanned, workflows::readings::types::TemperaturePeriod};
+use crate::{
+    domain::{
+        scanned,
+        temperature::{MINUTE_MS, limits, storage},
+    },
+    workflows::readings::types::TemperaturePeriod,
+};
 pub use import::import;
 use medproof_basics::error::Result;
 use medproof_core::leaf::{HoldFlags, Leaf, PriorState};
@@ -81,5 +86,3 @@ impl TemperaturePeriod {
         }
     }
 }
-
-const MINUTE_MS: u64 = 60_000;

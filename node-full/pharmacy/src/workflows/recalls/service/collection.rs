@@ -30,13 +30,13 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::ItemId;
 
-/// Counts a member's packs of these batches. Its counted stock is included only for the member itself.
+/// Counts a member's packs of these batches. Its counted stock is left out unless `with_counted`.
 pub(super) fn of_member(
     node: &Node,
     member: MemberId,
     batches: &[(ProductCode, Vec<Lot>)],
     packs: RecallCounts,
-    is_own: bool,
+    with_counted: bool,
 ) -> Result<Collection, Problem> {
     let book = StockBook::open(node, member)?;
     let index = book.index();
@@ -64,7 +64,7 @@ pub(super) fn of_member(
             Ok(())
         })?;
     }
-    if is_own {
+    if with_counted {
         add_counted(&index, member, batches, &mut counts)?;
     }
     Ok(counts)

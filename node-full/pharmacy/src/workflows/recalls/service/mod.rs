@@ -3,6 +3,7 @@
 pub mod alerts;
 mod collection;
 pub mod entries;
+mod figures;
 pub mod identification;
 pub(crate) mod journeys;
 pub mod letters;
@@ -10,6 +11,7 @@ pub mod patients;
 pub mod progress;
 pub mod recipients;
 pub mod reports;
+pub mod responses;
 pub mod review;
 pub(crate) mod selection;
 pub mod single;

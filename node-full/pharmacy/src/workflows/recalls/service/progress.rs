@@ -1,49 +1,24 @@
-//! The progress of a recall: where the packs are, and how many patients have been reached.
+//! The progress of a recall: where the packs are, how many patients have been reached, and whether the work has ended.
 
 use super::{
-    collection,
-    journeys::{Journey, Journeys},
-    recipients::RecipientSearch,
-    selection::Selection,
+    figures::Scope,
+    responses::{self, COMPLETIONS, OrderedRecall},
 };
-use crate::{
-    domain::{
-        medicines::service::{links, own},
-        restrictions::{letters::medicines::MedicineFinder, notices},
-        stock::counted::{service::totals::totals, types::EntryKind},
-    },
-    workflows::{
-        dispensing::service::lost,
-        recalls::types::progress::{HolderProgress, PatientProgress, RecallCounts, RecallProgress},
-    },
+use crate::workflows::{
+    dispensing::service::lost,
+    recalls::types::progress::{HolderProgress, RecallEnding, RecallProgress},
 };
-use medproof_basics::{caller::Caller, error::Result};
-use medproof_core::{
-    identity::{Lot, MemberId, ProductCode},
-    leaf::State,
-};
-use medproof_ledger::{
-    index::{LedgerIndex, PackStanding, StockStatus},
-    node::Node,
-};
+use medproof_basics::caller::Caller;
+use medproof_core::identity::{Lot, ProductCode};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
-    api::{
-        names::{parameter, product_text},
-        problem::Problem,
-    },
-    permission::CARE_PROVIDERS,
-    submit::role,
+    api::{invalid, names, problem::Problem},
+    submit::{Submitter, call::MemberRequest, role},
 };
 use medproof_records::PatientRecordStore;
-use medproof_rules::Rule;
-use std::collections::BTreeMap;
-
-/// The lots that a request asks about, under each of the caller's codes for the medicine.
-struct Scope {
-    product: ProductCode,
-    batches: Vec<(ProductCode, Vec<Lot>)>,
-    issuers: Vec<MemberId>,
-}
+use medproof_rules::body::{Act, RecallClose};
+use std::collections::BTreeSet;
+use tokio::task::block_in_place;
 
 /// Returns the progress for a lot or product. A regulator and the issuer see all holders, others only themselves.
 pub fn progress(
@@ -52,177 +27,98 @@ pub fn progress(
     caller: &Caller,
     product: &ProductCode,
     lot: Option<&Lot>,
-) -> std::result::Result<RecallProgress, Problem> {
+) -> Result<RecallProgress, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let scope = Scope::find(&index, caller.member, (product, lot))?;
     let sees_all = role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member);
-    let mut packs = BTreeMap::new();
-    for (product, lots) in &scope.batches {
-        count_packs(&index, product, lots, &mut packs)?;
+    let recall = OrderedRecall::find(node, &scope.target)?;
+    let on_ledger = scope.packs(&index)?;
+    let served = node.author().members();
+    let mut members = BTreeSet::from([caller.member]);
+    if sees_all {
+        members.extend(on_ledger.keys().copied().chain(responses::possible_holders(node)?));
     }
-    let mut patients =
-        count_patients(node, records, &index, (product, lot), |member| sees_all || member == caller.member)?;
-    let without_serials = count_without_serials(node, caller.member, &scope)?;
-    for (member, _) in patients.iter().filter(|(_, patients)| patients.affected > 0 || patients.is_incomplete()) {
-        packs.entry(*member).or_default();
-    }
-    if !sees_all || without_serials != RecallCounts::default() {
-        packs.entry(caller.member).or_default();
-    }
-    let visible = packs.into_iter().filter(|(member, _)| sees_all || *member == caller.member);
     let mut holders = Vec::new();
-    for (member, packs) in visible {
-        let is_served = node.author().members().contains(&member);
-        holders.push(HolderProgress {
-            member: member.0,
-            packs,
-            without_serials: (member == caller.member).then_some(without_serials),
-            patients: patients.remove(&member),
-            collection: is_served
-                .then(|| collection::of_member(node, member, &scope.batches, packs, member == caller.member))
-                .transpose()?,
-            lost_dispensings: if member == caller.member {
-                lost::list(&index, member, product, lot.map(Lot::as_str))?
-            } else {
-                Vec::new()
-            },
-        });
+    for member in members {
+        let packs = on_ledger.get(&member).copied().unwrap_or_default();
+        let is_own = member == caller.member;
+        let reported = match (&recall, served.contains(&member) || is_own) {
+            (Some(recall), true) => Some(recall.response((node, records), member, Some((&scope, packs)))?),
+            (Some(recall), false) => recall.received(&view, member, packs)?,
+            (None, true) => Some(scope.holder((node, records), (member, packs), is_own)?),
+            (None, false) => None,
+        };
+        let mut holder = reported.unwrap_or_else(|| HolderProgress { member: member.0, packs, ..Default::default() });
+        if is_own {
+            holder.lost_dispensings = lost::list(&index, member, product, lot.map(Lot::as_str))?;
+        }
+        holders.extend((!sees_all || holder.is_affected() || holder.collection.is_none()).then_some(holder));
     }
-    let known = scope.batches.iter().flat_map(|(_, lots)| lots);
-    let lot = lot
-        .map(|asked| if known.clone().any(|lot| lot == asked) { asked } else { known.clone().next().unwrap_or(asked) });
     Ok(RecallProgress {
-        product: product_text(&scope.product),
-        lot: lot.map(|lot| lot.as_str().to_owned()),
+        product: names::product_text(&scope.target.0),
+        lot: scope.target.1.map(|lot| lot.as_str().to_owned()),
         sees_all,
         holders,
+        is_ordered: recall.is_some(),
+        closed_ms: recall.and_then(|it| it.closed_ms),
     })
 }
 
-impl Scope {
-    /// Looks up the lots. Refuses a product or lot that is not on the ledger, unless the member has a notice for it.
-    fn find(
-        index: &LedgerIndex<'_>,
-        member: MemberId,
-        (product, lot): (&ProductCode, Option<&Lot>),
-    ) -> std::result::Result<Self, Problem> {
-        let known = index.product(product)?;
-        let mut issuers: Vec<_> = known.iter().map(|(_, leaf)| leaf.issuer).collect();
-        let product = known.map_or_else(|| product.clone(), |(canonical, _)| canonical);
-        let mut batches = Vec::new();
-        for code in links::products(index, member, &product)? {
-            let lots = notices::matching_lots(index, &code, lot)?;
-            batches.extend((!lots.is_empty()).then_some((code, lots)));
-        }
-        let is_absent = batches.is_empty() && (issuers.is_empty() || lot.is_some());
-        if is_absent && notices::covering(index, member, (&product, lot))?.is_none() {
-            return Err(Problem::new(if issuers.is_empty() { Rule::ProductAbsent } else { Rule::LotAbsent }));
-        }
-        if let Some(lot) = lot
-            && own::batch_recorder(index, &product, lot)?.is_none()
-        {
-            issuers.extend(index.lot(&product, lot)?.map(|leaf| leaf.issuer));
-        }
-        Ok(Self { product, batches, issuers })
-    }
-}
-
-fn count_packs(
-    index: &LedgerIndex<'_>,
-    product: &ProductCode,
-    lots: &[Lot],
-    counts: &mut BTreeMap<MemberId, RecallCounts>,
-) -> std::result::Result<(), Problem> {
-    let stock = index.stock(Some(product), None)?;
-    if stock.iter().filter(|row| lots.contains(&row.lot)).map(|row| row.packs).sum::<u64>() > MAX_PACKS {
-        return Err(parameter("lot").because("invalid.recall-size").with("max", MAX_PACKS));
-    }
-    let mut journeys = Journeys::new(index);
-    index.each_pack(product, lots, |path, leaf| {
-        if leaf.is_taken_back() {
-            return Ok(());
-        }
-        let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
-        for member in journey.returned_by.iter().filter(|member| **member != standing.holder) {
-            counts.entry(*member).or_default().returned += 1;
-        }
-        *counts.entry(standing.holder).or_default().column(standing, &journey) += 1;
-        Ok(())
-    })?;
-    Ok(())
-}
-
-impl RecallCounts {
-    /// Returns the figure under which its holder counts a pack.
-    fn column(&mut self, standing: PackStanding, journey: &Journey) -> &mut u64 {
-        match (standing.status, standing.state.known()) {
-            (StockStatus::Held | StockStatus::InTransit, Some(State::Quarantined | State::Locked)) => {
-                &mut self.quarantined
-            }
-            (StockStatus::Held, _) => &mut self.on_hand,
-            (StockStatus::InTransit, _) => &mut self.in_transit,
-            (StockStatus::Dispensed, _) => &mut self.dispensed,
-            (StockStatus::Out, Some(State::Destroyed)) if !journey.is_lost => &mut self.destroyed,
-            (StockStatus::Out, _) if journey.is_returned_outside => &mut self.returned,
-            (StockStatus::Out, _) => &mut self.other,
-        }
-    }
-}
-
-/// Counts the patients of the hospitals and pharmacies whose records this node keeps.
-fn count_patients(
+/// Declares the work of the caller's member complete. None of its stock may be left on a shelf.
+pub fn complete(
     node: &Node,
     records: &PatientRecordStore,
-    index: &LedgerIndex<'_>,
-    (product, lot): (&ProductCode, Option<&Lot>),
-    is_visible: impl Fn(MemberId) -> bool,
-) -> std::result::Result<BTreeMap<MemberId, PatientProgress>, Problem> {
-    let mut members = node.author().members();
-    members.retain(|member| {
-        let roles = node.roles(*member).unwrap_or_default();
-        is_visible(*member) && roles.iter().any(|role| CARE_PROVIDERS.contains(role))
-    });
-    // Each member has its own links, and a record may name a batch that the ledger lacks.
-    let progress = |member| {
-        let finder = &MedicineFinder::new(*index, member);
-        let totals = RecipientSearch {
-            node,
-            records,
-            finder,
-            selections: &[Selection::of_batch(finder, std::slice::from_ref(product), lot)?],
+    caller: &Caller,
+    request: &RecallEnding,
+) -> Result<RecallProgress, Problem> {
+    let recall = ordered(node, caller, request)?;
+    let own = recall.response((node, records), caller.member, None)?;
+    if let Some(left) = own.collection.map(|it| it.uncollected).filter(|left| *left > 0) {
+        return Err(invalid::parameter("lot").because("invalid.recall-uncollected").with("count", left));
+    }
+    if own.completed_ms.is_none() {
+        if own.patients.is_some_and(|it| it.reached < it.affected || it.is_incomplete()) && !request.confirmed {
+            return Err(unconfirmed("invalid.recall-unreached"));
         }
-        .totals()?;
-        let lost = lost::list(index, member, product, lot.map(Lot::as_str))?.len() as u64;
-        let [unknown, without_patient, unidentified] =
-            [lost, totals.without_patient.saturating_sub(lost), totals.unidentified]
-                .map(|count| (count > 0).then_some(count));
-        Ok((
-            member,
-            PatientProgress {
-                affected: totals.patients,
-                reached: totals.reached,
-                unknown,
-                without_patient,
-                unidentified,
-            },
-        ))
-    };
-    members.into_iter().map(progress).collect()
+        let completion = (node.clock().now().0, responses::open_calls(&own));
+        node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;
+    }
+    progress(node, records, caller, &recall.target.0, recall.target.1.as_ref())
 }
 
-fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
-    let sums = totals(&node.view(), member, &scope.batches)?;
-    let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
-    Ok(RecallCounts {
-        on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),
-        returned: removed(&[EntryKind::SupplierReturn]).unwrap_or(0),
-        destroyed: removed(&[EntryKind::WriteOff]).unwrap_or(0),
-        dispensed: removed(&[EntryKind::Dispense, EntryKind::Undo, EntryKind::PatientReturn]).unwrap_or(0),
-        other: removed(&[EntryKind::Adjustment]).unwrap_or(0),
-        ..RecallCounts::default()
-    })
+/// Closes a recall on the ledger. Its goods stay blocked.
+pub async fn close(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    call: &MemberRequest<'_>,
+    request: &RecallEnding,
+) -> Result<RecallProgress, Problem> {
+    let node = submitter.node;
+    let OrderedRecall { target: (product, lot), closed_ms, .. } =
+        block_in_place(|| ordered(node, call.caller, request))?;
+    let read = || block_in_place(|| progress(node, records, call.caller, &product, lot.as_ref()));
+    if closed_ms.is_none() {
+        let open = read()?.holders.iter().filter(|it| it.completed_ms.is_none()).count();
+        if open > 0 && !request.confirmed {
+            return Err(unconfirmed("invalid.recall-unfinished").with("count", open));
+        }
+        call.submit(submitter, Act::RecallClose(RecallClose { product: product.clone(), lot: lot.clone() })).await?;
+    }
+    read()
 }
 
-/// Maximum number of packs in one report.
-const MAX_PACKS: u64 = 1_000_000;
+fn ordered(node: &Node, caller: &Caller, request: &RecallEnding) -> Result<OrderedRecall, Problem> {
+    let lot = request.lot.as_deref().map(names::lot).transpose()?;
+    let scope = Scope::find(
+        &LedgerIndex::new(&node.view()),
+        caller.member,
+        (&names::product(&request.product)?, lot.as_ref()),
+    )?;
+    OrderedRecall::find(node, &scope.target)?
+        .ok_or_else(|| invalid::parameter("lot").because("invalid.recall-not-ordered"))
+}
+
+fn unconfirmed(cause: &'static str) -> Problem {
+    invalid::parameter("confirmed").because(cause).advise("advice.recall-confirm").extra("is_confirmable", true)
+}

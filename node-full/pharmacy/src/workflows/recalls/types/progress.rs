@@ -14,25 +14,51 @@ pub struct RecallProgress {
     pub lot: Option<String>,
     /// Whether the list covers all members or only the caller's.
     pub sees_all: bool,
-    /// The members that have or had the medicine, by member number.
+    /// The members that have or had the medicine, and those that have not reported, by member number.
     pub holders: Vec<HolderProgress>,
+    /// Whether the ledger has a recall or withdrawal of exactly this lot or product. Holders report only on those.
+    #[serde(default)]
+    pub is_ordered: bool,
+    /// The time at which a regulator closed that recall, in Unix ms.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub closed_ms: Option<u64>,
+}
+
+/// A recall on which the work is to end.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct RecallEnding {
+    /// The product's code.
+    pub product: String,
+    /// The lot, or null for the whole product.
+    pub lot: Option<String>,
+    /// Ends it although some patients were not reached, or some holders have not finished.
+    #[serde(default)]
+    pub confirmed: bool,
 }
 
 /// One member's part in a recall.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct HolderProgress {
     /// The member.
     pub member: u32,
     /// Its packs with serial numbers.
     pub packs: RecallCounts,
-    /// Its stock without serials. Null for other members, because that stock is not on the ledger.
+    /// Its stock without serials. Null if it has not reported, because that stock is not on the ledger.
     pub without_serials: Option<RecallCounts>,
-    /// Its patients. Null means "not reported": this node keeps no records for the member.
+    /// Its patients. Null if it has not reported, or is no hospital or pharmacy.
     pub patients: Option<PatientProgress>,
-    /// The state of its shelves. Null for a member of another node, because only its own node can tell.
+    /// The state of its shelves. Null means "not reported": it may have stock that the ledger does not show.
     #[serde(default)]
     pub collection: Option<Collection>,
+    /// The time at which its figures came from another node, in Unix ms.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reported_ms: Option<u64>,
+    /// The time at which it declared its work complete, in Unix ms. New stock or patients end that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub completed_ms: Option<u64>,
     /// The dispensings that `patients.unknown` counts. Only for the caller's own member.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_dispensings: Vec<LostDispensing>,
@@ -88,6 +114,14 @@ pub struct PatientProgress {
     /// The records whose medicine the node cannot tell, if any. They are not part of `affected`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unidentified: Option<u64>,
+}
+
+impl HolderProgress {
+    /// Returns true if it has or had any of the goods, or a patient who may have got some.
+    pub fn is_affected(&self) -> bool {
+        [self.packs, self.without_serials.unwrap_or_default()] != [RecallCounts::default(); 2]
+            || self.patients.is_some_and(|it| it.affected > 0 || it.is_incomplete())
+    }
 }
 
 impl PatientProgress {

@@ -10,6 +10,7 @@ use super::{
 };
 use crate::{
     domain::{
+        medicines::types::quantity::Quantity,
         restrictions::holds::keep_in_quarantine,
         stock::{
             counted as bulk,
@@ -144,7 +145,10 @@ async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), P
 }
 
 impl BookingRun<'_> {
-    fn adjust(&self, lines: Vec<KeyedLine>) -> Result<(), Problem> {
+    fn adjust(&self, mut lines: Vec<KeyedLine>) -> Result<(), Problem> {
+        // Surpluses go first, so that they can take over the holds of mixed stock.
+        let units = |quantity: &Option<Quantity>| quantity.as_ref().map(|it| it.value);
+        lines.sort_by_key(|(_, line)| units(&line.difference.found_quantity) < units(&line.difference.booked_quantity));
         let site = journal_site(self.submitter.node, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
         let reason = self.document();
         let mut finished = Vec::new();

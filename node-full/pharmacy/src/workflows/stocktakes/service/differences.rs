@@ -12,8 +12,8 @@ use crate::{
             counted as bulk,
             counted::{
                 service::{
-                    batch::signed,
-                    corrections::{Correction, Moment, Unexplained, note_count},
+                    batch::{Batch, signed},
+                    corrections::{Correction, Moment, RECOUNTS, Unexplained, note_count},
                     restatement::RESTATEMENTS,
                 },
                 types::EntryKind,
@@ -30,7 +30,7 @@ use crate::{
             late::LATE_MOVEMENTS,
         },
     },
-    workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, StocktakeReport, StocktakeStatus},
+    workflows::stocktakes::types::{Difference, DifferenceKind, Outcome, Stocktake, StocktakeReport, StocktakeStatus},
 };
 use medproof_basics::{
     db::{Readable, Transaction},
@@ -173,8 +173,17 @@ pub(super) fn note_counts(
     node: &Node,
     tx: &Transaction<'_>,
     (index, id): (&LedgerIndex<'_>, StocktakeId),
-    ward: Option<u64>,
+    stocktake: &Stocktake,
 ) -> Result<(), Problem> {
+    let ward = stocktake.ward;
+    // A line without stock is not on the sheet, and staff have found none of it.
+    for key in RECOUNTS.all(tx).keys().collect::<Result<Vec<_>, _>>()? {
+        let ((member, product, lot), site) = key.clone();
+        let is_covered = member == id.member && Some(site) == journal_site(node, ward) && stocktake.covers(&product);
+        if is_covered && Batch::find(index, &product, &lot)?.stock(tx, index, member, site)?.units == 0 {
+            RECOUNTS.remove(tx, &key)?;
+        }
+    }
     for ((product, lot), (count, contents, open)) in counts(node, tx, (index, id), ward)? {
         let Some((found, site)) = count.found.zip(journal_site(node, ward)) else { continue };
         let open = Unexplained { difference: signed(found) - signed(count.booked), ..open };

@@ -127,7 +127,14 @@ pub(crate) fn append_receipt(
         batches.push((batch.clone(), line.site));
         let number = match arrival {
             Arrival::Late(late) => journal.book_late(late, |journal, first| {
-                journal.correct_receipt((batch, line.site), (first, late.time_ms), (units, true), details.clone())
+                let number = journal.correct_quantity(
+                    EntryKind::Receipt,
+                    (batch, line.site),
+                    (first, late.time_ms),
+                    (units, true),
+                    details.clone(),
+                )?;
+                journal.mix_if_counted((batch, line.site), first).map(|()| number)
             }),
             _ => journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()),
         };
@@ -236,6 +243,7 @@ fn adjust_with(
         if stock.units == 0 {
             location::require_known(node, journal.tx, booking.member, line.site)?;
         }
+        journal.pass_holds((&batch, line.site), stock.units.saturating_add_signed(change))?;
         journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
         // A surplus lay among the other units, so it shares a hold on all of them.
         journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)

@@ -170,9 +170,10 @@ impl JournalWriter<'_> {
         Ok(correction.change)
     }
 
-    /// Changes the units of the receipt `original`, which happened at `since_ms`, and returns the number of the new entry.
-    pub(crate) fn correct_receipt(
+    /// Changes the units of the receipt or removal `original`, which happened at `since_ms`. Returns the new entry's number.
+    pub(crate) fn correct_quantity(
         &mut self,
+        kind: EntryKind,
         (batch, site): (&Batch, SiteId),
         (original, since_ms): (u64, u64),
         (change, is_amendment): (i64, bool),
@@ -184,7 +185,7 @@ impl JournalWriter<'_> {
         let mut number = 0;
         let added = self.correct((batch, site), correction, |journal| {
             journal.limit_holds(batch, site, journal.stock(batch, site)?.units.saturating_add_signed(change))?;
-            number = journal.append(EntryKind::Receipt, batch, site, change, details)?;
+            number = journal.append(kind, batch, site, change, details)?;
             for (units, details) in shortfalls {
                 journal.append(EntryKind::Adjustment, batch, site, -units, details)?;
             }
@@ -258,6 +259,17 @@ impl JournalWriter<'_> {
         Ok(())
     }
 
+    /// Returns the unexplained difference of the first count after the entry `original`, if there was one.
+    pub(super) fn difference_after(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        original: u64,
+    ) -> Result<Option<i64>, Problem> {
+        let Some(key) = self.count_after(batch, site, original)? else { return Ok(None) };
+        let (count, old_size, _) = COUNTS.require(self.tx, &key)?;
+        Ok(Some(count.resized(old_size, self.stock(batch, site)?.contents.size()).difference))
+    }
+
     /// Takes the loss out of the first count after the entry `original`, and returns it. A loss below `expected` stays.
     pub(super) fn take_loss(
         &self,
@@ -265,9 +277,7 @@ impl JournalWriter<'_> {
         original: u64,
         expected: RangeInclusive<i64>,
     ) -> Result<i64, Problem> {
-        let Some(key) = self.count_after(batch, site, original)? else { return Ok(0) };
-        let (count, old_size, _) = COUNTS.require(self.tx, &key)?;
-        let loss = -count.resized(old_size, self.stock(batch, site)?.contents.size()).difference;
+        let loss = -self.difference_after((batch, site), original)?.unwrap_or(0);
         let change = if loss < *expected.start() { 0 } else { -loss.clamp(0, *expected.end()) };
         self.take_differences(batch, site, &mut Correction { original, change, is_amendment: true })?;
         Ok(-change)
@@ -297,7 +307,7 @@ struct_codec!(Unexplained { difference, cancelled, needs_recount });
 struct_codec!(Correction { original, change, is_amendment });
 
 /// The reason of the adjustment that takes a stocktake's difference back.
-pub(super) const COUNT_EXPLAINED: &str = "count-explained";
+pub(crate) const COUNT_EXPLAINED: &str = "count-explained";
 
 pub(super) const CORRECTIONS: Table<(MemberId, u64), Correction> = Table::new("stock-correction");
 /// Each approved count, with its pack size and time.

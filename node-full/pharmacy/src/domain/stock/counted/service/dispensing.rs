@@ -313,7 +313,7 @@ impl Dispensing {
     }
 
     /// Returns the dispensing that an entry belongs to.
-    pub(super) fn of_entry(
+    pub(crate) fn of_entry(
         rows: &impl Readable,
         member: MemberId,
         entry: &JournalEntry,
@@ -427,4 +427,4 @@ const DISPENSINGS: Table<(u32, [u8; 32]), Json<Dispensing>> = Table::new("stock-
 const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");
 
 /// The reason of the adjustment that covers a shortfall.
-pub(super) const SHORTFALL_REASON: &str = "shortfall";
+pub(crate) const SHORTFALL_REASON: &str = "shortfall";

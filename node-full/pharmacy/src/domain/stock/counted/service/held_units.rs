@@ -104,16 +104,23 @@ impl JournalWriter<'_> {
         site: SiteId,
         (hold, held): (StoredHold, u64),
     ) -> Result<u64, Problem> {
-        let moved = held.min(self.stock(right, site)?.units);
-        if moved > 0 {
-            self.hold(
-                right,
-                site,
-                moved,
-                StoredHold { id: self.new_hold(hold.reason)?.id, includes: Vec::new(), ..hold.clone() },
-            )?;
-        }
+        let moved = self.copy_hold((right, site), &hold, held)?;
         self.set_held(wrong, site, hold, held - moved).map(|()| moved)
+    }
+
+    /// Places a hold like `hold` on up to `units` of a batch. Returns their number.
+    pub(super) fn copy_hold(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        hold: &StoredHold,
+        units: u64,
+    ) -> Result<u64, Problem> {
+        let units = units.min(self.stock(batch, site)?.units);
+        if units > 0 {
+            let copy = StoredHold { id: self.new_hold(hold.reason)?.id, includes: Vec::new(), ..hold.clone() };
+            self.hold(batch, site, units, copy)?;
+        }
+        Ok(units)
     }
 
     /// Limits each hold to the `remaining` units, after held ones have left without naming their hold.

@@ -1,13 +1,17 @@
 //! Notes that a batch's stock includes another batch, and which patients may have got that one.
 
 use super::{
-    batch::Batch, corrections::RECOUNTS, dispensing::Dispensing, journal::BALANCES, restatement::sites,
+    batch::{Batch, signed},
+    corrections::{Moment, RECOUNTS},
+    dispensing::Dispensing,
+    journal::BALANCES,
+    restatement::sites,
     writer::JournalWriter,
 };
 use crate::domain::{
     medicines::service::{changes, own::BatchKey},
     restrictions::mixed::{self, MIXES},
-    stock::counted::types::JournalEntry,
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_basics::{
     db::{Table, Transaction},
@@ -39,6 +43,43 @@ impl JournalWriter<'_> {
         for other in mixed::others(&self.index, self.booking.member, (&batch.product, &batch.lot), time_ms)? {
             self.open_mix(batch, (other, mixed::RETURNED))?;
             self.request_recount(batch, site)?;
+        }
+        Ok(())
+    }
+
+    /// Puts the held units that `wrong` loses by going down to `remaining` on hold in the batches that it was mixed with.
+    pub(super) fn pass_holds(&self, (wrong, site): (&Batch, SiteId), remaining: u64) -> Result<(), Problem> {
+        let stock = self.stock(wrong, site)?;
+        let lost = stock.held.min(stock.units).saturating_sub(remaining);
+        for (hold, held) in self.holds_at(wrong, site)?.into_iter().filter(|_| lost > 0) {
+            let lots = mixed::others(&self.index, self.booking.member, (&wrong.product, &wrong.lot), hold.time_ms)?;
+            for other in lots.iter().filter_map(|lot| Batch::find(&self.index, &wrong.product, lot).ok()) {
+                self.copy_hold((&other, site), &hold, held.min(lost))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Takes what `right` lacks of the `units` of the entry `original` from `wrong`, if their shares were only an estimate.
+    pub(super) fn shift_estimate(
+        &mut self,
+        [wrong, right]: [&Batch; 2],
+        site: SiteId,
+        (original, units): (&JournalEntry, u64),
+        reason: &str,
+    ) -> Result<(), Problem> {
+        let member = self.booking.member;
+        let time_ms = Moment::time_of(self.tx, member, original)?;
+        let hidden_in = |batch: &Batch| mixed::others(&self.index, member, (&batch.product, &batch.lot), time_ms);
+        let is_mixed = hidden_in(wrong)?.contains(&right.lot) || hidden_in(right)?.contains(&wrong.lot);
+        if !is_mixed || self.count_after(right, site, original.number)?.is_some() {
+            return Ok(());
+        }
+        let shift = signed(units.saturating_sub(self.stock(right, site)?.units).min(self.stock(wrong, site)?.free()));
+        let details = EntryDetails { reason: Some(reason.to_owned()), ..EntryDetails::default() };
+        for (batch, change) in [(wrong, -shift), (right, shift)].into_iter().filter(|_| shift > 0) {
+            let number = self.append(EntryKind::Adjustment, batch, site, change, details.clone())?;
+            self.mark(number, original, (false, reason))?;
         }
         Ok(())
     }

@@ -1,6 +1,6 @@
-//! Recognises goods that staff take off a receipt and receive again as another batch, in either order.
+//! Recognises a receipt whose goods the books have had as another batch: in a receipt that staff reduce, or in a surplus.
 //!
-//! That corrects a batch number too, so the patients since the first receipt may have got the new batch.
+//! That corrects a batch number too, so the other batch's patients may have got the new one.
 
 use super::{
     batch::Batch,
@@ -18,6 +18,7 @@ use crate::domain::{
 use medproof_basics::db::Table;
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_platform::api::{names, problem::Problem};
+use medproof_rules::body::SiteId;
 
 impl JournalWriter<'_> {
     /// Stores that the entry `number` has reduced a receipt, and compares it with the recent receipts.
@@ -52,6 +53,24 @@ impl JournalWriter<'_> {
         Ok(())
     }
 
+    /// Looks for the goods of the late receipt `number` in the surplus of another batch, if no count has seen their own.
+    pub(super) fn mix_if_counted(&self, (batch, site): (&Batch, SiteId), number: u64) -> Result<(), Problem> {
+        if self.count_after(batch, site, number)?.is_some() {
+            return Ok(());
+        }
+        for other in scan::in_stock(&self.index, self.booking.member, &batch.product, None)? {
+            if self.difference_after((&other, site), number)? > Some(0) {
+                self.mix([&other, batch], number, &self.entries_since(&other, number)?)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn entries_since(&self, batch: &Batch, receipt: u64) -> Result<Vec<JournalEntry>, Problem> {
+        let arrival = Moment::of_entry(self.tx, self.booking.member, receipt)?;
+        Ok(self.live_entries(batch)?.into_iter().filter(|it| arrival.precedes(it.number, it.time_ms)).collect())
+    }
+
     fn if_recent(&self, number: u64) -> Result<Option<JournalEntry>, Problem> {
         let entry = journal::entry(self.tx, self.booking.member, number)?;
         Ok((entry.time_ms + MAX_GAP_MS >= self.now.0).then_some(entry))
@@ -68,20 +87,24 @@ impl JournalWriter<'_> {
         if wrong.lot.is_same(&right.lot) || receipt.time_ms <= first.time_ms || !is_same_delivery(reduction, receipt) {
             return Ok(());
         }
-        let arrival = Moment::of_entry(self.tx, member, first.number)?;
-        let mut since = self.live_entries(&wrong)?;
-        since.retain(|it| arrival.precedes(it.number, it.time_ms));
+        let since = self.entries_since(&wrong, first.number)?;
         // While nothing has left, the two entries have put everything right.
         let has_left = |it: &JournalEntry| it.kind != EntryKind::Receipt || it.details.serial.is_some();
-        if since.iter().any(|it| has_left(it) && it.number < receipt.number) {
+        if since.iter().any(has_left) {
             self.mix([&wrong, right], receipt.number, &since)?;
         }
         Ok(())
     }
 }
 
-/// Compares the delivery notes or, if one is missing, the quantities.
+/// Compares the suppliers, and the delivery notes or, if one is missing, the quantities.
 fn is_same_delivery(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
+    if let [Some(one), Some(other)] = [reduction, receipt].map(|it| it.details.supplier.as_deref().map(fold))
+        && !one.contains(&other)
+        && !other.contains(&one)
+    {
+        return false;
+    }
     match [reduction, receipt].map(|it| it.details.delivery_note.as_deref()) {
         [Some(one), Some(other)] if ![one, other].contains(&IMPORT_NOTE) => fold(one) == fold(other),
         _ => reduction.units.map(|it| -it.change) == receipt.units.map(|it| it.change),

@@ -25,6 +25,12 @@ impl JournalWriter<'_> {
             .try_for_each(|(hold, units)| STEPS.insert(self.tx, &(self.booking.member, hold.time_ms, number), units))?)
     }
 
+    /// Forgets the entry `number`, because it has been reversed.
+    pub(crate) fn forget_returned(&self, number: u64) -> Result<(), Problem> {
+        let keys = STEPS.under(self.tx, &self.booking.member).keys().collect::<Result<Vec<_>, _>>()?;
+        Ok(keys.iter().filter(|key| key.2 == number).try_for_each(|key| STEPS.remove(self.tx, key))?)
+    }
+
     /// Gives the moves, write-offs and holds of the `returned` units of the entry `dispensed` to the right batch.
     pub(super) fn move_returned(
         &mut self,

@@ -42,14 +42,12 @@ pub(crate) fn reverse(
                 units,
                 stock_holds::StoredHold { returned_box, ..writer.new_hold(HoldReason::PatientReturn)? },
             )?;
+            writer.reopen_mixes(&batch, site, Moment::time_of(writer.tx, booking.member, &entry)?)?;
         } else {
             let restocked = Restocked { batch: &batch, site, original: &entry, units, invented };
             restocked.book(writer, (kind, false), details(id))?;
         }
         let is_mistake = matches!(reversal, Reversal::Mistake);
-        if !is_mistake {
-            writer.reopen_mixes(&batch, site, Moment::time_of(writer.tx, booking.member, &entry)?)?;
-        }
         Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
     })?;
     Dispensing::read(&node.view(), booking.member, id)
@@ -78,6 +76,7 @@ pub(crate) fn rebook(
     if units > 0 {
         restocked.book(writer, (EntryKind::Undo, true), details.clone())?;
     }
+    writer.shift_estimate([&wrong, right], site, (&entry, units), &reason)?;
     let (number, lacking) = book_past(writer, (right, site), (id, entry.number), units, details)?;
     dispensing.corrected_entry = Some(number);
     let time_ms = Moment::time_of(writer.tx, writer.booking.member, &entry)?;
@@ -137,6 +136,9 @@ impl Restocked<'_> {
         }
         let time_ms = Moment::time_of(writer.tx, writer.booking.member, original)?;
         writer.extend_holds(batch, site, added, time_ms)?;
+        if added > 0 {
+            writer.reopen_mixes(batch, site, time_ms)?;
+        }
         if added > 0 && spoiled::has_units(writer.tx, &batch.key(writer.booking.member), time_ms)? {
             writer.hold(batch, site, added, writer.new_hold(HoldReason::Temperature)?)?;
         }

@@ -169,7 +169,8 @@ impl WrongBatch<'_> {
         let is_counted = journal.count_after(self.right, site, original)?.is_some();
         // A count that left out the unknown batch has booked all that remained of it as a loss.
         let lost = journal.take_loss((self.wrong, site), original, units - used..=units)?;
-        let taken = if is_counted || lost > 0 { 0 } else { units.min(signed(journal.stock(self.wrong, site)?.free())) };
+        let before = journal.stock(self.wrong, site)?;
+        let taken = if is_counted || lost > 0 { 0 } else { units.min(signed(before.units)) };
         let moved = if is_counted { 0 } else { taken + lost };
         let mut removals = take_shortfalls(journal, (self.right, site), original, moved)?;
         let first = journal.last_number() + 1;
@@ -178,10 +179,18 @@ impl WrongBatch<'_> {
             journal.append(EntryKind::Adjustment, self.wrong, site, units - taken, details.clone())?;
         }
         removals.extend((moved < units).then(|| (units - moved, details.clone())));
+        let holds = journal.holds_at(self.wrong, site)?;
+        journal.limit_holds(self.wrong, site, before.units - taken.unsigned_abs())?;
         let cancellation = journal.append(EntryKind::Receipt, self.wrong, site, -units, details)?;
         let repetition = journal.append(EntryKind::Receipt, self.right, site, units, entry.details.clone())?;
         for (units, details) in removals {
             journal.append(EntryKind::Adjustment, self.right, site, -units, details)?;
+        }
+        // Units that a count left out lay among the others, so they share a hold on all of those.
+        let held =
+            if before.free() == 0 { moved.unsigned_abs() } else { taken.unsigned_abs().saturating_sub(before.free()) };
+        for (hold, own) in &holds {
+            journal.copy_hold((self.right, site), hold, if *own >= before.units { held } else { held.min(*own) })?;
         }
         (first..=journal.last_number()).try_for_each(|number| journal.mark(number, entry, (false, self.reason)))?;
         Ok(Restated { entry: entry.clone(), cancellation, repetition })

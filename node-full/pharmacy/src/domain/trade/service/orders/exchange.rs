@@ -1,246 +1,66 @@
-//! Fetches the documents of orders, cancellations and invoices from the other party's node.
-//!
-//! ```text
-//! message = signature 64 ‖ JSON           the signature covers "medproof trade document" ‖ chain id 32 ‖ JSON
-//! request = the step's log index, and a new X25519 key
-//! reply   = the same with the sender's own new key, the request's key, and the encrypted salt and document
-//! ```
-//!
-//! Messages reach every node, so the document is encrypted with ChaCha20-Poly1305 under a key that HKDF-SHA256 derives
-//! from the two X25519 keys. Both messages must be signed by a party to the step, with a key that is on the ledger. The
-//! receiver stores a document only if it matches the ledger's commitment.
+//! Fetches the documents of trade steps from the other party. Only one that matches the ledger's commitment is stored.
 
-use super::{index, index::Orders};
-use crate::domain::trade::service::parties;
-use base64::{Engine, engine::general_purpose::STANDARD};
-use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
+use super::index::{self, Orders};
+use crate::domain::{
+    exchange::{self, Access, DocumentKind},
+    trade::service::parties,
 };
-use medproof_core::{
-    hash::Digest,
-    identity::MemberId,
-    keys::{KeyNumber, Signature},
-    leaf::Leaf,
-    log::LeafIndex,
-};
+use medproof_basics::error::Result;
+use medproof_core::{identity::MemberId, log::LeafIndex};
 use medproof_ledger::{documents, index::LedgerIndex, local_changes::LocalChange, node::Node};
-use ring::{
-    aead::{Aad, CHACHA20_POLY1305, LessSafeKey, Nonce, UnboundKey},
-    agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephemeral},
-    hkdf::{HKDF_SHA256, Salt},
-    rand::SystemRandom,
-};
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::HashMap,
-    time::{Duration, Instant},
-};
-use tokio::{task::block_in_place, time::MissedTickBehavior};
-
-/// The signed part of a request or reply.
-#[derive(Deserialize, Serialize)]
-struct Message {
-    member: u32,
-    key_number: u16,
-    time_ms: u64,
-    /// The log index of the trade step.
-    position: u64,
-    /// The sender's X25519 key, which is used once.
-    public: [u8; 32],
-    reply: Option<Reply>,
-}
-
-#[derive(Deserialize, Serialize)]
-struct Reply {
-    /// The X25519 key of the request.
-    to: [u8; 32],
-    /// The encrypted salt and document, in Base64.
-    sealed: String,
-}
-
-/// The latest request for a document.
-struct PendingRequest {
-    key: Option<(EphemeralPrivateKey, [u8; 32])>,
-    sent: Instant,
-    retry_delay: Duration,
-}
-
-struct DocumentExchange<'a> {
-    node: &'a Node,
-    pending: HashMap<LeafIndex, PendingRequest>,
-    /// The keys and times of recently answered requests, so that a replayed request is not answered again.
-    answered: HashMap<[u8; 32], u64>,
-}
+use std::time::Duration;
 
 /// Requests missing documents and answers other nodes' requests, until the node stops.
 pub async fn run(node: &Node) {
-    let mut inbox = node.ledger().document_messages();
-    let mut exchange = DocumentExchange { node, pending: HashMap::new(), answered: HashMap::new() };
-    let mut tick = tokio::time::interval(TICK);
-    tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    loop {
-        let received = tokio::select! {
-            _ = tick.tick() => None,
-            Ok(message) = inbox.recv() => Some(message),
-        };
-        let Some(link) = node.link().filter(|_| !node.is_alone()) else { continue };
-        let outgoing = block_in_place(|| match received {
-            Some(bytes) => exchange.receive(&bytes).map(Vec::from_iter),
-            None => exchange.requests(),
-        });
-        match outgoing {
-            Ok(messages) => {
-                for message in messages {
-                    link.broadcast(message.into()).await;
-                }
-            }
-            Err(error) => tracing::error!(fault = %error, "the documents of orders could not be exchanged"),
-        }
-    }
+    exchange::run(node, &TradeDocuments(node)).await;
 }
 
-impl DocumentExchange<'_> {
-    /// Builds requests for the missing documents that are due. The delay between requests for one document doubles.
-    fn requests(&mut self) -> Result<Vec<Vec<u8>>> {
-        let (node, mut messages) = (self.node, Vec::new());
-        let now_ms = node.clock().now().0;
-        self.answered.retain(|_, time_ms| now_ms.abs_diff(*time_ms) <= MAX_AGE_MS);
-        let orders = Orders::read(node)?;
-        for member in node.author().members() {
-            for position in orders.missing(member)? {
-                let last = self.pending.get(&position);
-                if messages.len() == MAX_REQUESTS_PER_TICK || last.is_some_and(|it| it.sent.elapsed() < it.retry_delay)
-                {
-                    continue;
-                }
-                let retry_delay = last.map_or(FIRST_RETRY_DELAY, |last| MAX_RETRY_DELAY.min(2 * last.retry_delay));
-                let (private, public) = new_key()?;
-                messages.extend(sign(node, member, position, public, None));
-                let request = PendingRequest { key: Some((private, public)), sent: Instant::now(), retry_delay };
-                self.pending.insert(position, request);
-            }
+struct TradeDocuments<'a>(&'a Node);
+
+/// The log index of a trade step.
+#[derive(Clone, PartialEq, Eq, Hash, Deserialize, Serialize)]
+struct Step {
+    position: u64,
+}
+
+impl DocumentKind for TradeDocuments<'_> {
+    type Name = Step;
+
+    const INTERVAL: Duration = Duration::from_secs(1);
+
+    fn wanted(&self) -> Result<Vec<(MemberId, Step)>> {
+        let orders = Orders::read(self.0)?;
+        index::backfill_missing(self.0, &orders)?;
+        let mut wanted = Vec::new();
+        for member in self.0.author().members() {
+            wanted.extend(orders.missing(member)?.into_iter().map(|at| (member, Step { position: at.0 })));
         }
-        Ok(messages)
+        Ok(wanted)
     }
 
-    /// Handles another node's message, and returns the reply to a valid request. Ignores invalid messages.
-    fn receive(&mut self, bytes: &[u8]) -> Result<Option<Vec<u8>>> {
-        let node = self.node;
-        let view = node.view();
-        let index = LedgerIndex::new(&view);
-        let Some(message) = verify(node, &index, bytes) else { return Ok(None) };
-        let position = LeafIndex(message.position);
-        let Some((parties, commitment)) = step_at(&index, position)? else { return Ok(None) };
-        if !parties.contains(&MemberId(message.member)) {
-            return Ok(None);
-        }
-        let Some(reply) = &message.reply else { return self.answer(&message, parties, &commitment) };
-        let key = self.pending.get_mut(&position).and_then(|it| it.key.take_if(|(_, public)| *public == reply.to));
-        let opened = key.and_then(|(private, _)| open(private, &message.public, reply, &commitment));
-        let Some(opened) = opened else { return Ok(None) };
-        let is_stored = node.db().write(index::SCOPE, |tx| {
-            let is_stored = documents::insert_exported(tx, &commitment, &opened)?;
+    fn access(&self, step: &Step) -> Result<Option<Access>> {
+        let Some(event) = LedgerIndex::new(&self.0.view()).event(LeafIndex(step.position))? else { return Ok(None) };
+        let Some((step, commitments)) = parties::read(&event) else { return Ok(None) };
+        let parties = vec![event.head().member, step.counterparty];
+        Ok(commitments.first().map(|it| Access { readers: parties.clone(), senders: parties, commitment: *it }))
+    }
+
+    fn export(&self, _: &Step, access: &Access) -> Result<Option<Vec<u8>>> {
+        documents::export(&**self.0.ledger(), &access.commitment)
+    }
+
+    fn import(&self, step: &Step, access: &Access, document: &[u8]) -> Result<bool> {
+        let is_stored = self.0.db().write(index::SCOPE, |tx| {
+            let is_stored = documents::insert_exported(tx, &access.commitment, document)?;
             if is_stored {
-                index::document_arrived(tx, parties, position)?;
+                index::document_arrived(tx, &access.readers, LeafIndex(step.position))?;
             }
             Result::Ok(is_stored)
         })?;
-        if is_stored {
-            self.pending.remove(&position);
-            parties.into_iter().for_each(|party| node.local_changes().note(party, LocalChange::Orders));
+        for party in access.readers.iter().filter(|_| is_stored) {
+            self.0.local_changes().note(*party, LocalChange::Orders);
         }
-        Ok(None)
-    }
-
-    fn answer(&mut self, request: &Message, parties: [MemberId; 2], commitment: &Digest) -> Result<Option<Vec<u8>>> {
-        let Some(mut document) = documents::export(&**self.node.ledger(), commitment)? else {
-            return Ok(None);
-        };
-        if self.answered.insert(request.public, request.time_ms).is_some() {
-            return Ok(None);
-        }
-        let (private, public) = new_key()?;
-        let Some(cipher) = cipher(private, &request.public, [request.public, public]) else { return Ok(None) };
-        if cipher.seal_in_place_append_tag(nonce(), Aad::from(commitment.0), &mut document).is_err() {
-            return Ok(None);
-        }
-        let signed = |member: MemberId| {
-            let reply = Reply { to: request.public, sealed: STANDARD.encode(&document) };
-            sign(self.node, member, LeafIndex(request.position), public, Some(reply))
-        };
-        Ok(parties.into_iter().find_map(signed))
+        Ok(is_stored)
     }
 }
-
-/// Builds a signed message. Returns `None` if the node has no valid key of `member`.
-fn sign(node: &Node, member: MemberId, position: LeafIndex, public: [u8; 32], reply: Option<Reply>) -> Option<Vec<u8>> {
-    let view = node.view();
-    let key = node.author().key(member, &|path| LedgerIndex::new(&view).leaf(path)).ok()?;
-    let time_ms = node.clock().now().0;
-    let message = Message { member: member.0, key_number: key.number.0, time_ms, position: position.0, public, reply };
-    let json = serde_json::to_vec(&message).ok()?;
-    Some([documents::MESSAGE_PREFIX, &key.sign(&signed_bytes(node, &json)).0[..], &json[..]].concat())
-}
-
-/// Parses a message, if it is recent and signed with an unrevoked key of the member that it names.
-fn verify(node: &Node, index: &LedgerIndex<'_>, bytes: &[u8]) -> Option<Message> {
-    let (signature, json) = bytes.strip_prefix(documents::MESSAGE_PREFIX)?.split_first_chunk::<64>()?;
-    let message: Message = serde_json::from_slice(json).ok()?;
-    let path = index.paths().key(MemberId(message.member), KeyNumber(message.key_number));
-    let Ok(Some(Leaf::Key(key))) = index.leaf(&path) else { return None };
-    let is_valid = key.revoked_at.is_none()
-        && node.clock().now().0.abs_diff(message.time_ms) <= MAX_AGE_MS
-        && key.key.verify(&signed_bytes(node, json), &Signature(*signature));
-    is_valid.then_some(message)
-}
-
-fn signed_bytes(node: &Node, json: &[u8]) -> Vec<u8> {
-    [DOMAIN, &node.ledger().chain_id().0[..], json].concat()
-}
-
-/// Returns the parties and the document commitment of the trade step at `position`.
-fn step_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Option<([MemberId; 2], Digest)>> {
-    let Some(event) = index.event(position)? else { return Ok(None) };
-    let Some((step, commitments)) = parties::read(&event) else { return Ok(None) };
-    Ok(commitments.first().map(|commitment| ([event.head().member, step.counterparty], *commitment)))
-}
-
-fn open(private: EphemeralPrivateKey, sender: &[u8; 32], reply: &Reply, commitment: &Digest) -> Option<Vec<u8>> {
-    let mut sealed = STANDARD.decode(&reply.sealed).ok()?;
-    let cipher = cipher(private, sender, [reply.to, *sender])?;
-    Some(cipher.open_in_place(nonce(), Aad::from(commitment.0), &mut sealed).ok()?.to_vec())
-}
-
-fn new_key() -> Result<(EphemeralPrivateKey, [u8; 32])> {
-    let generate = || {
-        let private = EphemeralPrivateKey::generate(&X25519, &SystemRandom::new()).ok()?;
-        let public: [u8; 32] = private.compute_public_key().ok()?.as_ref().try_into().ok()?;
-        Some((private, public))
-    };
-    generate().ok_or_else(|| NodeError::new(Code::NodeRandom))
-}
-
-/// Derives the cipher for one reply. `publics` are the keys of the request and of the reply.
-fn cipher(private: EphemeralPrivateKey, peer: &[u8; 32], publics: [[u8; 32]; 2]) -> Option<LessSafeKey> {
-    let derive = |secret: &[u8]| {
-        let extracted = Salt::new(HKDF_SHA256, &publics.concat()).extract(secret);
-        let info = [DOMAIN];
-        extracted.expand(&info, &CHACHA20_POLY1305).ok().map(UnboundKey::from).map(LessSafeKey::new)
-    };
-    agree_ephemeral(private, &UnparsedPublicKey::new(&X25519, peer), derive).ok()?
-}
-
-/// Returns the nonce. It can be constant, because each key encrypts only one reply.
-fn nonce() -> Nonce {
-    Nonce::assume_unique_for_key([0; 12])
-}
-
-const DOMAIN: &[u8] = b"medproof trade document";
-const TICK: Duration = Duration::from_secs(1);
-const FIRST_RETRY_DELAY: Duration = Duration::from_secs(2);
-const MAX_RETRY_DELAY: Duration = Duration::from_secs(300);
-const MAX_REQUESTS_PER_TICK: usize = 16;
-
-/// Maximum difference between a message's time and this node's clock.
-const MAX_AGE_MS: u64 = 300_000;

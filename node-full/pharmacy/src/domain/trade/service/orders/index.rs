@@ -183,6 +183,7 @@ impl Projection for OrderIndex {
         let position = LeafIndex(position);
         let event = history::event_at(index, position)?;
         if let Some((step, commitments)) = parties::read(&event) {
+            note_if_missing(tx, position, &event)?;
             return add_step(tx, position, &event, &step, commitments.first().copied());
         }
         RETURNS.insert(tx, &(event.head().member, position), &())?;
@@ -218,12 +219,33 @@ pub(super) fn add_outside(tx: &Transaction<'_>, id: TradeId, order: &OutsideOrde
 }
 
 /// Notes that the document of the step at `position` has been stored. `tx` must have the scope [`SCOPE`].
-pub(super) fn document_arrived(tx: &Transaction<'_>, parties: [MemberId; 2], position: LeafIndex) -> Result {
-    for party in parties {
+pub(super) fn document_arrived(tx: &Transaction<'_>, parties: &[MemberId], position: LeafIndex) -> Result {
+    for party in parties.iter().copied() {
         let Some(id) = MISSING.get(tx, &(party, position))? else { continue };
         MISSING.remove(tx, &(party, position))?;
-        let head = head(tx, id)?;
+        let Some(head) = order_of(tx, id)? else { continue };
         head.document(tx)?.map_or(Ok(()), |document| add_number(tx, &head, &document))?;
+    }
+    Ok(())
+}
+
+/// Notes the missing documents of the steps that an earlier release has indexed. It fetched only some kinds.
+pub(super) fn backfill_missing(node: &Node, orders: &Orders) -> Result {
+    let index = &orders.index();
+    node.db().backfill(MISSING.name(), || {
+        let mut steps = index.of_kinds_since(&KINDS, LeafIndex(0), usize::MAX)?.into_iter();
+        node.db().write(SCOPE, |tx| steps.try_for_each(|at| note_if_missing(tx, at, &history::event_at(index, at)?)))
+    })
+}
+
+fn note_if_missing(tx: &Transaction<'_>, position: LeafIndex, event: &Event) -> Result {
+    if let Some((step, commitments)) = parties::read(event)
+        && let Some(commitment) = commitments.first()
+        && documents::read(tx, commitment)?.is_none()
+    {
+        for party in [event.head().member, step.counterparty] {
+            MISSING.insert(tx, &(party, position), &step.trade)?;
+        }
     }
     Ok(())
 }
@@ -248,17 +270,12 @@ fn add_step(
     let header = event.head();
     let parties = [header.member, step.counterparty];
     let document = commitment.map(|commitment| documents::read(tx, &commitment)).transpose()?.flatten();
-    let note_if_missing = |order: TradeId| match document {
-        Some(_) => Ok(()),
-        None => parties.into_iter().try_for_each(|party| MISSING.insert(tx, &(party, position), &order)),
-    };
     let order = step.follows.map(|follows| order_of(tx, follows)).transpose()?.flatten();
     match order.filter(|head| parties.iter().all(|party| head.has_party(*party))) {
         Some(head) if step.trade == cancellation_id(head.id) => {
             let mut stored = HEADS.require(tx, &head.id)?;
             stored.cancelled_at.get_or_insert(position);
-            HEADS.insert(tx, &head.id, &stored)?;
-            note_if_missing(head.id)
+            HEADS.insert(tx, &head.id, &stored)
         }
         // The first use of an ID counts, so that nobody can take over another order's steps.
         _ if ORDER_OF_STEP.contains(tx, &step.trade)? => Ok(()),
@@ -272,16 +289,14 @@ fn add_step(
                 cancelled_at: None,
             };
             let head = add_head(tx, step.trade, &stored)?;
-            document.iter().try_for_each(|document| add_number(tx, &head, &OrderDocument::read(document)))?;
-            note_if_missing(head.id)
+            document.iter().try_for_each(|document| add_number(tx, &head, &OrderDocument::read(document)))
         }
         // A despatch advice from the buyer announces a return, not a delivery of the order.
         Some(head) if header.kind != number::DESPATCH_ADVICE || head.seller == Some(header.member) => {
             let is_sale = header.kind == number::SALE && head.seller == Some(header.member);
             let sale = commitment.filter(|_| is_sale).map(|commitment| (header.day, commitment));
             LATER_STEPS.insert(tx, &(head.id, position), &(step.trade, sale))?;
-            ORDER_OF_STEP.insert(tx, &step.trade, &head.id)?;
-            sale.map_or(Ok(()), |_| note_if_missing(head.id))
+            ORDER_OF_STEP.insert(tx, &step.trade, &head.id)
         }
         _ => Ok(()),
     }
@@ -322,5 +337,5 @@ const BY_NUMBER: Table<(MemberId, Digest, TradeId), String> = Table::new("order-
 /// The log indexes of returns and take-backs, by sender.
 pub(super) const RETURNS: Table<(MemberId, LeafIndex), ()> = Table::new("order-return");
 
-/// For each party, the orders, cancellations and sales whose documents this node lacks, with the order's ID.
+/// For each party, the steps whose documents this node lacks, each with its own or its order's ID.
 const MISSING: Table<(MemberId, LeafIndex), TradeId> = Table::new("order-missing-document");

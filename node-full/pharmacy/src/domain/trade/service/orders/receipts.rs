@@ -225,6 +225,11 @@ impl Purchase {
         Ok(open::mark(tx, &self.order.head, request)?)
     }
 
+    /// Books back goods whose return never happened.
+    pub(crate) fn cancel_return(&self, tx: &Transaction<'_>, goods: Goods<'_>) -> Result<(), Problem> {
+        self.book(tx, &Digest::ZERO, &Booking { is_correction: true, ..self.booking(goods) }).map(drop)
+    }
+
     /// Books a change in the packs of an earlier receipt. Refuses more than the order has.
     pub(crate) fn book_correction(
         &self,

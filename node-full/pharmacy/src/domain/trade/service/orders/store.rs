@@ -27,7 +27,7 @@ pub(super) struct Booking {
     /// Product codes with their quantities.
     pub(super) lines: Vec<(String, u32)>,
     pub(super) is_return: bool,
-    /// True if the goods of this return never arrived, because their receipt was wrong.
+    /// True if it cancels a receipt or a return that never happened.
     #[serde(default)]
     pub(super) is_correction: bool,
     pub(super) override_reason: Option<String>,

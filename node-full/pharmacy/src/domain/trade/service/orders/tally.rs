@@ -181,6 +181,11 @@ impl Tally {
                 }
             }
         }
+        let cancelled = self.bookings.iter().filter(|(_, it)| it.is_correction && !it.is_return);
+        for (code, quantity) in cancelled.flat_map(|(_, it)| &it.lines) {
+            let progress = counts.entry(key_of(&names::product(code)?)?).or_default();
+            progress.returned = progress.returned.saturating_sub((*quantity).into());
+        }
         for product in &self.removed {
             let progress = counts.entry(key_of(product)?).or_default();
             progress.received = progress.received.saturating_sub(1);

@@ -11,7 +11,7 @@ use crate::domain::stock::{
         service::{batch::signed, journal},
         types::EntryKind,
     },
-    late::{LATE_MOVEMENTS, LATE_REQUESTS},
+    late::{self, LATE_MOVEMENTS, LATE_REQUESTS},
 };
 use medproof_basics::{clock::format_day, db::Transaction, error::Result, identifiers::parse_product};
 use medproof_core::{
@@ -161,7 +161,8 @@ impl EventPosting<'_> {
         }
         // The event's own day may be earlier than its block's, and would change the balance of a period that is over.
         let moment = (history::block_time(&self.index, self.position)?, self.position.0);
-        self.moves.into_iter().try_for_each(|moved| stays::note(self.tx, self.member, moved, moment.0))?;
+        let moved_at = late::arrival_time(self.tx, (self.member, body.idempotency), moment.0)?;
+        self.moves.into_iter().try_for_each(|moved| stays::note(self.tx, self.member, moved, moved_at))?;
         self.flows
             .into_iter()
             .try_for_each(|(key, moved)| add_movements(self.tx, (node, self.member), moment, key, moved))

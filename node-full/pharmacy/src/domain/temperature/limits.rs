@@ -9,7 +9,7 @@ use medproof_core::{
 use medproof_ledger::{index::LedgerIndex, items::CanonicalItem};
 
 /// Returns the limits of the member's medicine, under any of its codes.
-pub(super) fn of_product(
+pub(crate) fn of_product(
     index: &LedgerIndex<'_>,
     member: MemberId,
     product: &ProductCode,
@@ -22,7 +22,7 @@ pub(super) fn of_product(
 }
 
 /// Returns the limits of a pack or unit: those that the rules apply, and the member's own if they are stricter.
-pub(super) fn of_item(
+pub(crate) fn of_item(
     index: &LedgerIndex<'_>,
     member: MemberId,
     item: &CanonicalItem,
@@ -32,7 +32,7 @@ pub(super) fn of_item(
 }
 
 /// Returns the limits that the rules apply.
-pub(super) fn on_ledger(index: &LedgerIndex<'_>, item: &CanonicalItem) -> Result<Option<StorageLimits>> {
+pub(crate) fn on_ledger(index: &LedgerIndex<'_>, item: &CanonicalItem) -> Result<Option<StorageLimits>> {
     Ok(match (item, index.leaf(&item.path(&index.paths()))?) {
         (CanonicalItem::Pack(pack), _) => index.product(&pack.product)?.and_then(|(_, product)| product.limits),
         (_, Some(Leaf::Unit(unit))) => unit.limits,
@@ -41,7 +41,7 @@ pub(super) fn on_ledger(index: &LedgerIndex<'_>, item: &CanonicalItem) -> Result
 }
 
 /// Lists the exposures of an item and of the units whose exposure it will inherit.
-pub(super) fn exposures(index: &LedgerIndex<'_>, item: &CanonicalItem) -> Result<Vec<TemperatureExposure>> {
+pub(crate) fn exposures(index: &LedgerIndex<'_>, item: &CanonicalItem) -> Result<Vec<TemperatureExposure>> {
     let mut exposures = Vec::new();
     let mut next = Some(item.clone());
     while let Some(item) = next {

@@ -1,0 +1,47 @@
+import { Button, Form, Input } from "antd";
+import { type ReactNode, useState } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
+import { api, type Schema } from "../../api/client.js";
+import { FormDialog } from "../../components/form_dialog.js";
+import { QuantityText } from "../../components/quantity.js";
+import { COMMON } from "../../i18n/common.js";
+import { formatTime } from "../../i18n/format.js";
+import { defineMessages, useMessages } from "../../i18n/messages.js";
+
+/** Reverses the write-off or the return to the supplier with this journal number. */
+export function ReverseButton({ number, entry }: { number: number; entry: Schema<"StockCardEntry"> }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const common = useMessages(COMMON);
+  const [isOpen, setOpen] = useState(false);
+  const submit = ({ reason }: { reason: string }): Promise<unknown> =>
+    api.POST("/v1/stock/reverse", { body: { entry: number, reason } });
+  return (
+    <>
+      <Button type="link" size="small" onClick={() => setOpen(true)}>
+        {t("reverse")}
+      </Button>
+      {isOpen && (
+        <FormDialog title={t("reverse")} success={t("done")} onSubmit={submit} onClose={() => setOpen(false)}>
+          <p>
+            <strong>
+              {formatTime(entry.time_ms)} · {printable(entry.lot)} · <QuantityText quantity={entry.change} />
+            </strong>
+          </p>
+          <p>{t("effect")}</p>
+          <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
+            <Input autoComplete="off" />
+          </Form.Item>
+        </FormDialog>
+      )}
+    </>
+  );
+}
+
+const MESSAGES = defineMessages({
+  reverse: ["Reverse", "冲红"],
+  effect: [
+    "Only if these goods never left. They come back on hold, until quality assurance releases them.",
+    "仅用于药品实际并未出库的情况。恢复的库存先行隔离，由质量管理人员放行。",
+  ],
+  done: ["The entry is reversed", "已冲红"],
+});

@@ -1,0 +1,189 @@
+//! Counts a holder's packs and patients of a lot or product.
+
+use super::{
+    collection,
+    journeys::{Journey, Journeys},
+    recipients::RecipientSearch,
+    selection::Selection,
+};
+use crate::{
+    domain::{
+        medicines::service::{links, own},
+        restrictions::{
+            letters::{medicines::MedicineFinder, orders::Target},
+            notices,
+        },
+        stock::counted::{service::totals::totals, types::EntryKind},
+    },
+    workflows::{
+        dispensing::service::lost,
+        recalls::types::progress::{Collection, HolderProgress, PatientProgress, RecallCounts},
+    },
+};
+use medproof_basics::error::Result;
+use medproof_core::{
+    identity::{Lot, MemberId, ProductCode},
+    leaf::State,
+};
+use medproof_ledger::{
+    index::{LedgerIndex, PackStanding, StockStatus},
+    node::Node,
+};
+use medproof_platform::{
+    api::{names::parameter, problem::Problem},
+    permission::CARE_PROVIDERS,
+};
+use medproof_records::PatientRecordStore;
+use medproof_rules::Rule;
+use std::collections::BTreeMap;
+
+/// The lots that a request asks about, under each of a member's codes for the medicine.
+pub(super) struct Scope {
+    /// The canonical code, and the ledger's spelling of the lot.
+    pub(super) target: Target,
+    pub(super) batches: Vec<(ProductCode, Vec<Lot>)>,
+    pub(super) issuers: Vec<MemberId>,
+}
+
+impl Scope {
+    /// Looks up the lots. Refuses a product or lot that is not on the ledger, unless the member has a notice for it.
+    pub(super) fn find(
+        index: &LedgerIndex<'_>,
+        member: MemberId,
+        (product, lot): (&ProductCode, Option<&Lot>),
+    ) -> std::result::Result<Self, Problem> {
+        let product = index.product(product)?.map_or_else(|| product.clone(), |(canonical, _)| canonical);
+        let issuers = issuers(index, &product, lot)?;
+        let mut batches = Vec::new();
+        for code in links::products(index, member, &product)? {
+            let lots = notices::matching_lots(index, &code, lot)?;
+            batches.extend((!lots.is_empty()).then_some((code, lots)));
+        }
+        let is_absent = batches.is_empty() && (issuers.is_empty() || lot.is_some());
+        if is_absent && notices::covering(index, member, (&product, lot))?.is_none() {
+            return Err(Problem::new(if issuers.is_empty() { Rule::ProductAbsent } else { Rule::LotAbsent }));
+        }
+        let known = || batches.iter().flat_map(|(_, lots)| lots);
+        let lot = lot.map(|asked| known().find(|it| *it == asked).or_else(|| known().next()).unwrap_or(asked).clone());
+        Ok(Self { target: (product, lot), batches, issuers })
+    }
+
+    /// Counts each member's packs on the ledger.
+    pub(super) fn packs(
+        &self,
+        index: &LedgerIndex<'_>,
+    ) -> std::result::Result<BTreeMap<MemberId, RecallCounts>, Problem> {
+        let mut packs = BTreeMap::new();
+        self.batches.iter().try_for_each(|(product, lots)| count_packs(index, product, lots, &mut packs))?;
+        Ok(packs)
+    }
+
+    /// Adds what this node knows of a member to its `packs`. Its counted stock is left out unless `with_counted`.
+    pub(super) fn holder(
+        &self,
+        (node, records): (&Node, &PatientRecordStore),
+        (member, packs): (MemberId, RecallCounts),
+        with_counted: bool,
+    ) -> std::result::Result<HolderProgress, Problem> {
+        let has_patients = node.roles(member).unwrap_or_default().iter().any(|role| CARE_PROVIDERS.contains(role));
+        let mut holder = HolderProgress {
+            member: member.0,
+            packs,
+            without_serials: with_counted.then(|| count_without_serials(node, member, self)).transpose()?,
+            patients: has_patients.then(|| count_patients(node, records, member, &self.target)).transpose()?,
+            collection: Some(Collection::default()),
+            ..HolderProgress::default()
+        };
+        if holder.is_affected() {
+            holder.collection = Some(collection::of_member(node, member, &self.batches, packs, with_counted)?);
+        }
+        Ok(holder)
+    }
+}
+
+/// Lists the issuers of a product and of its lot.
+pub(super) fn issuers(index: &LedgerIndex<'_>, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<MemberId>> {
+    let mut issuers = Vec::from_iter(index.product(product)?.map(|(_, leaf)| leaf.issuer));
+    if let Some(lot) = lot
+        && own::batch_recorder(index, product, lot)?.is_none()
+    {
+        issuers.extend(index.lot(product, lot)?.map(|leaf| leaf.issuer));
+    }
+    Ok(issuers)
+}
+
+fn count_packs(
+    index: &LedgerIndex<'_>,
+    product: &ProductCode,
+    lots: &[Lot],
+    counts: &mut BTreeMap<MemberId, RecallCounts>,
+) -> std::result::Result<(), Problem> {
+    let stock = index.stock(Some(product), None)?;
+    if stock.iter().filter(|row| lots.contains(&row.lot)).map(|row| row.packs).sum::<u64>() > MAX_PACKS {
+        return Err(parameter("lot").because("invalid.recall-size").with("max", MAX_PACKS));
+    }
+    let mut journeys = Journeys::new(index);
+    index.each_pack(product, lots, |path, leaf| {
+        if leaf.is_taken_back() {
+            return Ok(());
+        }
+        let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
+        for member in journey.returned_by.iter().filter(|member| **member != standing.holder) {
+            counts.entry(*member).or_default().returned += 1;
+        }
+        *counts.entry(standing.holder).or_default().column(standing, &journey) += 1;
+        Ok(())
+    })?;
+    Ok(())
+}
+
+impl RecallCounts {
+    /// Returns the figure under which its holder counts a pack.
+    fn column(&mut self, standing: PackStanding, journey: &Journey) -> &mut u64 {
+        match (standing.status, standing.state.known()) {
+            (StockStatus::Held | StockStatus::InTransit, Some(State::Quarantined | State::Locked)) => {
+                &mut self.quarantined
+            }
+            (StockStatus::Held, _) => &mut self.on_hand,
+            (StockStatus::InTransit, _) => &mut self.in_transit,
+            (StockStatus::Dispensed, _) => &mut self.dispensed,
+            (StockStatus::Out, Some(State::Destroyed)) if !journey.is_lost => &mut self.destroyed,
+            (StockStatus::Out, _) if journey.is_returned_outside => &mut self.returned,
+            (StockStatus::Out, _) => &mut self.other,
+        }
+    }
+}
+
+/// Counts a member's patients. It has its own links, and a record may name a batch that the ledger lacks.
+fn count_patients(
+    node: &Node,
+    records: &PatientRecordStore,
+    member: MemberId,
+    (product, lot): &Target,
+) -> std::result::Result<PatientProgress, Problem> {
+    let view = node.view();
+    let finder = &MedicineFinder::new(LedgerIndex::new(&view), member);
+    let selections = &[Selection::of_batch(finder, std::slice::from_ref(product), lot.as_ref())?];
+    let totals = RecipientSearch { node, records, finder, selections }.totals()?;
+    let lost = lost::list(&finder.index, member, product, lot.as_ref().map(Lot::as_str))?.len() as u64;
+    let [unknown, without_patient, unidentified] =
+        [lost, totals.without_patient.saturating_sub(lost), totals.unidentified]
+            .map(|count| (count > 0).then_some(count));
+    Ok(PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient, unidentified })
+}
+
+fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
+    let sums = totals(&node.view(), member, &scope.batches)?;
+    let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
+    Ok(RecallCounts {
+        on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),
+        returned: removed(&[EntryKind::SupplierReturn]).unwrap_or(0),
+        destroyed: removed(&[EntryKind::WriteOff]).unwrap_or(0),
+        dispensed: removed(&[EntryKind::Dispense, EntryKind::Undo, EntryKind::PatientReturn]).unwrap_or(0),
+        other: removed(&[EntryKind::Adjustment]).unwrap_or(0),
+        ..RecallCounts::default()
+    })
+}
+
+/// Maximum number of packs in one report.
+const MAX_PACKS: u64 = 1_000_000;

@@ -1,0 +1,256 @@
+//! Holders' responses to a recall: their totals, which only the issuer and the regulators can fetch.
+//!
+//! A response names no patient. The longer its figures have stood still, the less often it is fetched.
+
+use super::figures::{self, Scope};
+use crate::{
+    domain::{
+        exchange::{self, Access, DocumentKind},
+        medicines::service::goods_events::{self, GoodsEvents},
+        restrictions::{
+            letters::orders::{self, Target},
+            restricted::is_recalled,
+        },
+    },
+    workflows::recalls::types::progress::{HolderProgress, RecallCounts},
+};
+use medproof_basics::{
+    code::Code,
+    db::{Json, Readable, Table},
+    error::{NodeError, Result},
+};
+use medproof_core::{
+    event::EventKind,
+    hash::Digest,
+    identity::MemberId,
+    leaf::{Leaf, MemberState},
+    log::LeafIndex,
+};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex, local_changes::LocalChange, node::Node};
+use medproof_platform::{api::problem::Problem, history, permission::SUPPLY_CHAIN, projection::Projected};
+use medproof_records::PatientRecordStore;
+use medproof_rules::body::number;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::time::Duration;
+
+/// Fetches and sends responses, until the node stops.
+pub async fn run(node: &Node, records: &PatientRecordStore) {
+    exchange::run(node, &Responses { node, records }).await;
+}
+
+/// A recall or withdrawal that is in force on the ledger.
+pub(super) struct OrderedRecall {
+    pub(super) target: Target,
+    /// The log index of its event.
+    pub(super) position: u64,
+    pub(super) closed_ms: Option<u64>,
+}
+
+impl OrderedRecall {
+    /// Finds the recall of exactly this lot or product.
+    pub(super) fn find(node: &Node, target: &Target) -> Result<Option<Self>> {
+        if !orders::state(&LedgerIndex::new(&node.view()), target)?.is_some_and(is_recalled) {
+            return Ok(None);
+        }
+        let rows = Projected::read(node, &[&GoodsEvents])?;
+        let mut closed_ms = None;
+        for at in goods_events::of_subject(&rows, &target.0, target.1.as_ref())?.into_iter().rev() {
+            let kind = history::event_at(&rows.index(), at)?.head().kind;
+            if kind == number::RECALL_CLOSE {
+                closed_ms = Some(history::block_time(&rows.index(), at)?.0);
+            } else if ORDER_KINDS.contains(&kind) {
+                return Ok(Some(Self { target: target.clone(), position: at.0, closed_ms }));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Builds the response of a member of this node. `known` saves counting its packs, unless it has other links.
+    pub(super) fn response(
+        &self,
+        (node, records): (&Node, &PatientRecordStore),
+        member: MemberId,
+        known: Option<(&Scope, RecallCounts)>,
+    ) -> std::result::Result<HolderProgress, Problem> {
+        let view = node.view();
+        let index = LedgerIndex::new(&view);
+        let scope = Scope::find(&index, member, (&self.target.0, self.target.1.as_ref()))?;
+        let packs = match known.filter(|(other, _)| other.batches == scope.batches) {
+            Some((_, packs)) => packs,
+            None => scope.packs(&index)?.remove(&member).unwrap_or_default(),
+        };
+        let holder = scope.holder((node, records), (member, packs), true)?;
+        let is_collected = holder.collection.is_some_and(|it| it.uncollected == 0);
+        let completion = COMPLETIONS.get(&view, &(member, self.position))?;
+        let completed_ms =
+            completion.filter(|(_, open)| is_collected && open_calls(&holder) <= *open).map(|(time_ms, _)| time_ms);
+        Ok(HolderProgress { completed_ms, ..holder })
+    }
+
+    /// Returns the response from a member's own node, unless the ledger shows more packs on its shelves.
+    pub(super) fn received(
+        &self,
+        rows: &impl Readable,
+        member: MemberId,
+        on_ledger: RecallCounts,
+    ) -> Result<Option<HolderProgress>> {
+        let on_shelf = |packs: RecallCounts| packs.on_hand.saturating_add(packs.in_transit);
+        let found =
+            RECEIVED.get(rows, &(self.position, member))?.filter(|it| on_shelf(it.holder.packs) >= on_shelf(on_ledger));
+        Ok(found.map(|it| HolderProgress { reported_ms: Some(it.time_ms), ..it.holder }))
+    }
+
+    fn at(node: &Node, position: u64) -> Result<Option<Self>> {
+        let Some(target) = target_at(&LedgerIndex::new(&node.view()), position)? else { return Ok(None) };
+        Ok(Self::find(node, &target)?.filter(|it| it.position == position))
+    }
+}
+
+fn target_at(index: &LedgerIndex<'_>, position: u64) -> Result<Option<Target>> {
+    let act = index.event(LeafIndex(position))?.as_ref().map(history::act_of).transpose()?;
+    Ok(act.as_ref().and_then(history::product_and_lot).map(|(product, lot)| (product.clone(), lot.cloned())))
+}
+
+/// Selects the regulators and the issuers of the goods.
+fn readers(
+    index: &LedgerIndex<'_>,
+    members: &[(MemberId, Vec<Role>)],
+    (product, lot): &Target,
+) -> Result<Vec<MemberId>> {
+    let issuers = figures::issuers(index, product, lot.as_ref())?;
+    let found = members.iter().filter(|(member, roles)| roles.contains(&Role::Regulator) || issuers.contains(member));
+    Ok(found.map(|(member, _)| *member).collect())
+}
+
+/// Lists the members that can have stock.
+pub(super) fn possible_holders(node: &Node) -> Result<Vec<MemberId>> {
+    let holders = members(node)?.into_iter().filter(|(_, roles)| roles.iter().any(|role| SUPPLY_CHAIN.contains(role)));
+    Ok(holders.map(|(member, _)| member).collect())
+}
+
+/// Counts the patients whom a holder has not reached, and the doses whose patient it does not know.
+pub(super) fn open_calls(holder: &HolderProgress) -> u64 {
+    holder.patients.map_or(0, |it| {
+        it.affected.saturating_sub(it.reached)
+            + [it.unknown, it.without_patient, it.unidentified].into_iter().flatten().sum::<u64>()
+    })
+}
+
+/// Lists the members that are not excluded, with their roles.
+fn members(node: &Node) -> Result<Vec<(MemberId, Vec<Role>)>> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut found = Vec::new();
+    for (member, _) in index.members()? {
+        if let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))?
+            && matches!(leaf.known_state(), Some(MemberState::Admitted | MemberState::Suspended))
+        {
+            found.push((member, Role::of_bits(leaf.roles)));
+        }
+    }
+    Ok(found)
+}
+
+struct Responses<'a> {
+    node: &'a Node,
+    records: &'a PatientRecordStore,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Deserialize, Serialize)]
+struct ResponseName {
+    /// The log index of the recall.
+    recall: u64,
+    holder: u32,
+}
+
+#[derive(Deserialize, Serialize)]
+struct Received {
+    holder: HolderProgress,
+    time_ms: u64,
+    /// The time at which these figures first came.
+    since_ms: u64,
+}
+
+impl Received {
+    fn due_ms(&self) -> u64 {
+        self.time_ms + (self.time_ms.saturating_sub(self.since_ms) / 10).min(MAX_INTERVAL_MS)
+    }
+}
+
+impl DocumentKind for Responses<'_> {
+    type Name = ResponseName;
+
+    const INTERVAL: Duration = Duration::from_secs(5);
+
+    fn wanted(&self) -> Result<Vec<(MemberId, ResponseName)>> {
+        let Self { node, .. } = self;
+        let view = node.view();
+        let served = node.author().members();
+        let index = LedgerIndex::new(&view);
+        let own = Vec::from_iter(members(node)?.into_iter().filter(|(member, _)| served.contains(member)));
+        let holders = possible_holders(node)?;
+        let mut wanted = Vec::new();
+        for LeafIndex(position) in index.of_kinds_since(&ORDER_KINDS, LeafIndex(0), usize::MAX)? {
+            let Some(target) = target_at(&index, position)? else { continue };
+            let Some(reader) = readers(&index, &own, &target)?.first().copied() else { continue };
+            let Some(recall) = OrderedRecall::at(node, position)? else { continue };
+            for holder in holders.iter().filter(|it| !served.contains(it)) {
+                let last = RECEIVED.get(&view, &(position, *holder))?;
+                // A closed recall needs only the figures with which it ended.
+                if last.as_ref().zip(recall.closed_ms).is_none_or(|(last, closed_ms)| last.time_ms < closed_ms) {
+                    wanted.push((
+                        last.map_or(0, |it| it.due_ms()),
+                        reader,
+                        ResponseName { recall: position, holder: holder.0 },
+                    ));
+                }
+            }
+        }
+        wanted.retain(|(due_ms, ..)| *due_ms <= node.clock().now().0);
+        wanted.sort_by_key(|(due_ms, ..)| *due_ms);
+        Ok(wanted.into_iter().map(|(_, reader, name)| (reader, name)).collect())
+    }
+
+    fn access(&self, name: &ResponseName) -> Result<Option<Access>> {
+        let Some(recall) = OrderedRecall::at(self.node, name.recall)? else { return Ok(None) };
+        let readers = readers(&LedgerIndex::new(&self.node.view()), &members(self.node)?, &recall.target)?;
+        Ok(Some(Access { readers, senders: vec![MemberId(name.holder)], commitment: Digest::ZERO }))
+    }
+
+    fn export(&self, name: &ResponseName, _: &Access) -> Result<Option<Vec<u8>>> {
+        let Some(recall) = OrderedRecall::at(self.node, name.recall)? else { return Ok(None) };
+        let response = recall.response((self.node, self.records), MemberId(name.holder), None);
+        let response = response.map_err(|problem| NodeError::new(problem.known().unwrap_or(Code::NodeStore)))?;
+        Ok(Some(json!(response).to_string().into_bytes()))
+    }
+
+    fn import(&self, name: &ResponseName, access: &Access, document: &[u8]) -> Result<bool> {
+        let Ok(holder) = serde_json::from_slice(document) else { return Ok(false) };
+        let holder = HolderProgress { member: name.holder, lost_dispensings: Vec::new(), ..holder };
+        let key = (name.recall, MemberId(name.holder));
+        let time_ms = self.node.clock().now().0;
+        let same = RECEIVED.get(&self.node.view(), &key)?.filter(|last| json!(last.holder) == json!(holder));
+        let received = Received { holder, time_ms, since_ms: same.as_ref().map_or(time_ms, |it| it.since_ms) };
+        self.node.db().write(RECEIVED.name(), |tx| RECEIVED.insert(tx, &key, &received))?;
+        for reader in access.readers.iter().filter(|_| same.is_none()) {
+            self.node.local_changes().note(*reader, LocalChange::Stock);
+        }
+        Ok(true)
+    }
+}
+
+const ORDER_KINDS: [EventKind; 6] = [
+    number::PRODUCT_WITHDRAW,
+    number::PRODUCT_RECALL,
+    number::PRODUCT_RECALL_REASON,
+    number::LOT_WITHDRAW,
+    number::LOT_RECALL,
+    number::LOT_RECALL_REASON,
+];
+
+/// The time at which a member declared its work on a recall complete, and its [`open_calls`] then.
+pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64)> = Table::new("recall-completion");
+/// The newest response of each holder to each recall.
+const RECEIVED: Table<(u64, MemberId), Json<Received>> = Table::new("recall-response");
+const MAX_INTERVAL_MS: u64 = 600_000;

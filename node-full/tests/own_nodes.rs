@@ -1,0 +1,85 @@
+//! Members with a node each: outages, private documents, and the responses to a recall.
+
+use crate::testnet::{NodeHandle, Testnet, wait_until};
+use serde_json::{Value, json};
+
+/// Starts one validator, and two members without a vote.
+fn start() -> Testnet {
+    Testnet::start_configured(1, 2, &[], "[api.timeouts]\nchange_s = 5\n")
+}
+
+fn text(node: &NodeHandle, path: &str) -> String {
+    String::from_utf8(node.get(path).unwrap().1).unwrap()
+}
+
+#[test]
+fn a_recall_is_followed_to_its_end_although_a_holder_was_cut_off() {
+    let mut net = start();
+    let [regulator, hospital] = [0, 1].map(|at| net.nodes[at].clone());
+    hospital.record("/v1/packs/register", "packs", &hospital.packs(&["A1", "A2", "A3"].map(String::from)));
+    let batch = format!("--product {} --lot L1", hospital.product());
+    let inspector = regulator.as_staff("regulator");
+    let row = || -> Value {
+        let path = format!("/v1/recalls/progress?product={}&lot=L1", hospital.product());
+        let progress: Value = serde_json::from_str(&text(&inspector, &path)).unwrap();
+        progress["holders"].as_array().unwrap().iter().find(|it| it["member"] == 2).unwrap().clone()
+    };
+    net.send_command("cut 2");
+    wait_until("the hospital is cut off", || text(&hospital, "/health/ready").contains(r#""quorum":false"#));
+    regulator.json(&format!("recall add {batch} --as regulator --yes"));
+    regulator.json(&format!("pack lock {} --as regulator", hospital.scan("A2")));
+    let given = hospital.output(&format!("pack dispense {} {}", hospital.scan("A1"), hospital.scan("A2")));
+    assert!(given.contains("may have missed a recall"), "{given}");
+    assert!(row()["collection"].is_null());
+
+    net.send_command("mend 2");
+    wait_until("the free pack has left the stock", || row()["packs"]["dispensed"] == 1);
+    regulator.json(&format!("pack unlock {} --as regulator", hospital.scan("A2")));
+    wait_until("the locked pack follows", || {
+        row()["packs"]["dispensed"] == 2 && row()["collection"]["uncollected"] == 1
+    });
+    hospital.json(&format!("pack quarantine {}", hospital.scan("A3")));
+    hospital.json(&format!("recall complete {batch} --confirmed"));
+    regulator.wait_for_output(&format!("recall close {batch}"), "The regulator closed");
+    hospital.wait_for_output(&format!("recall progress {batch}"), "The regulator closed");
+    let own = &hospital.json(&format!("recall progress {batch}"))["holders"][0];
+    for field in ["packs", "collection", "patients", "completed_ms"] {
+        assert_eq!(row()[field], own[field]);
+    }
+}
+
+#[test]
+fn a_recall_and_a_hold_from_an_outage_are_recorded_afterwards() {
+    let mut net = start();
+    let [validator, maker, other] = [0, 1, 2].map(|at| net.nodes[at].clone());
+    maker.record("/v1/packs/register", "packs", &maker.packs(&["A1".into()]));
+    net.send_command("stop 1");
+    let recalled = maker.output(&format!("recall add --product {} --lot L1 --yes", maker.product()));
+    assert!(recalled.contains("do not enter it again"), "{recalled}");
+    assert!(!maker.call(&format!("pack dispense {}", maker.scan("A1"))).status.success());
+    let held = other.output(&format!("recall add --measure quarantine --product {} --lot L1 --yes", other.product()));
+    assert!(held.contains("not in force yet"), "{held}");
+    for command in ["kill 2", "start 2", "start 1"] {
+        net.send_command(command);
+    }
+    for node in [&maker, &other] {
+        validator.wait_for_output("recall list", node.product());
+    }
+    assert_eq!(maker.json("recall letter list")["letters"].as_array().unwrap().len(), 1);
+}
+
+#[test]
+fn every_step_of_a_trade_reaches_only_the_other_party() {
+    let net = start();
+    let steps = [("order", 1), ("confirmation", 2), ("despatch-advice", 2), ("delivery", 1), ("discrepancy", 1)];
+    let mut follows = None;
+    for (number, (step, from)) in steps.into_iter().enumerate() {
+        let trade = format!("{:064x}", number + 1);
+        let note = format!("Private {step}");
+        let body = json!({ "step": step, "counterparty": 4 - from, "follows": follows, "trade": trade, "document": { "note": note } });
+        net.nodes[from].record("/v1/orders", step, &body);
+        wait_until(&note, || text(&net.nodes[3 - from], "/v1/orders").contains(&note));
+        follows = Some(trade);
+    }
+    assert!(!text(&net.nodes[0], "/v1/orders").contains("Private"));
+}
