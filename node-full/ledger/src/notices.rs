@@ -164,5 +164,7 @@ fn find_newest(
     Ok(None)
 }
 
+/// The events that recall or withdraw a lot or a product.
+pub const RECALL_KINDS: &[EventKind] = [LOT_KINDS, PRODUCT_KINDS].as_flattened();
 const LOT_KINDS: [EventKind; 3] = [number::LOT_WITHDRAW, number::LOT_RECALL, number::LOT_RECALL_REASON];
 const PRODUCT_KINDS: [EventKind; 3] = [number::PRODUCT_WITHDRAW, number::PRODUCT_RECALL, number::PRODUCT_RECALL_REASON];

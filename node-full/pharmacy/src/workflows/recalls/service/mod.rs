@@ -7,6 +7,7 @@ mod figures;
 pub mod identification;
 pub(crate) mod journeys;
 pub mod letters;
+mod ordered;
 pub mod patients;
 pub mod progress;
 pub mod recipients;

@@ -2,7 +2,8 @@
 
 use super::{
     figures::Scope,
-    responses::{self, COMPLETIONS, OrderedRecall},
+    ordered::OrderedRecall,
+    responses::{self, COMPLETIONS},
 };
 use crate::workflows::{
     dispensing::service::lost,

@@ -2,15 +2,14 @@
 //!
 //! A response names no patient. The longer its figures have stood still, the less often it is fetched.
 
-use super::figures::{self, Scope};
+use super::{
+    figures::{self, Scope},
+    ordered::{OrderedRecall, target_at},
+};
 use crate::{
     domain::{
         exchange::{self, Access, DocumentKind},
-        medicines::service::goods_events::{self, GoodsEvents},
-        restrictions::{
-            letters::orders::{self, Target},
-            restricted::is_recalled,
-        },
+        restrictions::letters::orders::Target,
     },
     workflows::recalls::types::progress::{HolderProgress, RecallCounts},
 };
@@ -20,16 +19,16 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
-    event::EventKind,
     hash::Digest,
     identity::MemberId,
     leaf::{Leaf, MemberState},
     log::LeafIndex,
 };
-use medproof_ledger::{genesis_file::Role, index::LedgerIndex, local_changes::LocalChange, node::Node};
-use medproof_platform::{api::problem::Problem, history, permission::SUPPLY_CHAIN, projection::Projected};
+use medproof_ledger::{
+    genesis_file::Role, index::LedgerIndex, local_changes::LocalChange, node::Node, notices::RECALL_KINDS,
+};
+use medproof_platform::{api::problem::Problem, permission::SUPPLY_CHAIN};
 use medproof_records::PatientRecordStore;
-use medproof_rules::body::number;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::time::Duration;
@@ -39,33 +38,7 @@ pub async fn run(node: &Node, records: &PatientRecordStore) {
     exchange::run(node, &Responses { node, records }).await;
 }
 
-/// A recall or withdrawal that is in force on the ledger.
-pub(super) struct OrderedRecall {
-    pub(super) target: Target,
-    /// The log index of its event.
-    pub(super) position: u64,
-    pub(super) closed_ms: Option<u64>,
-}
-
 impl OrderedRecall {
-    /// Finds the recall of exactly this lot or product.
-    pub(super) fn find(node: &Node, target: &Target) -> Result<Option<Self>> {
-        if !orders::state(&LedgerIndex::new(&node.view()), target)?.is_some_and(is_recalled) {
-            return Ok(None);
-        }
-        let rows = Projected::read(node, &[&GoodsEvents])?;
-        let mut closed_ms = None;
-        for at in goods_events::of_subject(&rows, &target.0, target.1.as_ref())?.into_iter().rev() {
-            let kind = history::event_at(&rows.index(), at)?.head().kind;
-            if kind == number::RECALL_CLOSE {
-                closed_ms = Some(history::block_time(&rows.index(), at)?.0);
-            } else if ORDER_KINDS.contains(&kind) {
-                return Ok(Some(Self { target: target.clone(), position: at.0, closed_ms }));
-            }
-        }
-        Ok(None)
-    }
-
     /// Builds the response of a member of this node. `known` saves counting its packs, unless it has other links.
     pub(super) fn response(
         &self,
@@ -100,16 +73,6 @@ impl OrderedRecall {
             RECEIVED.get(rows, &(self.position, member))?.filter(|it| on_shelf(it.holder.packs) >= on_shelf(on_ledger));
         Ok(found.map(|it| HolderProgress { reported_ms: Some(it.time_ms), ..it.holder }))
     }
-
-    fn at(node: &Node, position: u64) -> Result<Option<Self>> {
-        let Some(target) = target_at(&LedgerIndex::new(&node.view()), position)? else { return Ok(None) };
-        Ok(Self::find(node, &target)?.filter(|it| it.position == position))
-    }
-}
-
-fn target_at(index: &LedgerIndex<'_>, position: u64) -> Result<Option<Target>> {
-    let act = index.event(LeafIndex(position))?.as_ref().map(history::act_of).transpose()?;
-    Ok(act.as_ref().and_then(history::product_and_lot).map(|(product, lot)| (product.clone(), lot.cloned())))
 }
 
 /// Selects the regulators and the issuers of the goods.
@@ -191,7 +154,7 @@ impl DocumentKind for Responses<'_> {
         let own = Vec::from_iter(members(node)?.into_iter().filter(|(member, _)| served.contains(member)));
         let holders = possible_holders(node)?;
         let mut wanted = Vec::new();
-        for LeafIndex(position) in index.of_kinds_since(&ORDER_KINDS, LeafIndex(0), usize::MAX)? {
+        for LeafIndex(position) in index.of_kinds_since(RECALL_KINDS, LeafIndex(0), usize::MAX)? {
             let Some(target) = target_at(&index, position)? else { continue };
             let Some(reader) = readers(&index, &own, &target)?.first().copied() else { continue };
             let Some(recall) = OrderedRecall::at(node, position)? else { continue };
@@ -239,15 +202,6 @@ impl DocumentKind for Responses<'_> {
         Ok(true)
     }
 }
-
-const ORDER_KINDS: [EventKind; 6] = [
-    number::PRODUCT_WITHDRAW,
-    number::PRODUCT_RECALL,
-    number::PRODUCT_RECALL_REASON,
-    number::LOT_WITHDRAW,
-    number::LOT_RECALL,
-    number::LOT_RECALL_REASON,
-];
 
 /// The time at which a member declared its work on a recall complete, and its [`open_calls`] then.
 pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64)> = Table::new("recall-completion");
