@@ -12,6 +12,7 @@ use medproof_core::{
     leaf,
     leaf::{Leaf, ParentUnitId, PriorState, State},
     log::LeafIndex,
+    state::Path,
 };
 use medproof_ledger::{
     index::{
@@ -148,6 +149,13 @@ pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, positi
         Some(Leaf::Unit(unit)) => unit_stock_status(&unit) == StockStatus::Held,
         _ => false,
     })
+}
+
+/// Returns true if the item's last journey before `end` was a return.
+pub fn is_returned(index: &LedgerIndex<'_>, item: &Path, end: LeafIndex) -> Result<bool> {
+    let steps = index.custody(item)?;
+    let mut kinds = steps.iter().filter(|(at, _)| at.0 < end.0).map(|(_, step)| step.entry().kind);
+    Ok(kinds.rfind(|kind| matches!(*kind, number::SHIP | number::RETURN)) == Some(number::RETURN))
 }
 
 /// Returns the state that a pack has once its holds are lifted.

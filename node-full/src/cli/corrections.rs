@@ -170,7 +170,7 @@ fn values(change: MedicineChange) -> String {
 
 /// The real time of something that is entered from paper.
 #[derive(Clone, Debug, Args)]
-pub(super) struct LateArgs {
+pub(crate) struct LateArgs {
     /// Make it a late entry of this time, `YYYY-MM-DD HH:MM`.
     #[arg(long, value_name = "TIME", requires = "late_reason")]
     happened_at: Option<String>,
@@ -212,6 +212,12 @@ impl ConvertArgs {
 pub(crate) struct ReverseEntryArgs {
     /// The entry's number, as `stock journal` shows it.
     entry: u64,
+    /// The packs that really left, if only the quantity was wrong.
+    #[arg(long)]
+    quantity: Option<u64>,
+    /// The tablets or other units of opened packs, in addition to the quantity.
+    #[arg(long, value_name = "NUMBER")]
+    loose_units: Option<u32>,
     /// The reason for the correction.
     #[arg(long)]
     reason: String,

@@ -3,6 +3,7 @@
 use super::{
     CommandContext,
     confirm::ConfirmationArgs,
+    corrections::LateArgs,
     dispensing,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
@@ -43,6 +44,8 @@ pub(crate) enum StockCommand {
         /// The ward that gets the packs; without it, the store.
         #[arg(long, value_name = "WARD")]
         to: Option<String>,
+        #[command(flatten)]
+        late: LateArgs,
     },
     /// Write off packs without serials.
     WriteOff {
@@ -56,6 +59,8 @@ pub(crate) enum StockCommand {
         reason: String,
         #[command(flatten)]
         confirmation: ConfirmationArgs,
+        #[command(flatten)]
+        late: LateArgs,
     },
     /// Return packs without serials to the supplier.
     Return {
@@ -64,6 +69,8 @@ pub(crate) enum StockCommand {
         /// The reason, in words. Do not name a patient.
         #[arg(long)]
         reason: Option<String>,
+        #[command(flatten)]
+        late: LateArgs,
     },
     /// List the stock without serials by batch and location.
     List {
@@ -205,11 +212,15 @@ impl StockCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (node, output) = (&NodeClient::new(context)?, &context.output);
         match self {
-            Self::Receive(delivery) => book(context, node, "/v1/stock/receive", &delivery.request(None)),
-            Self::Move { line, from, to } => {
-                book(context, node, "/v1/stock/move", &StockMoveRequest { lines: line.lines(), from, to })
-            }
-            Self::WriteOff { line, location, reason, confirmation } => {
+            Self::Receive(delivery) => book(context, node, "/v1/stock/receive", &[], &delivery.request(None)),
+            Self::Move { line, from, to, late } => book(
+                context,
+                node,
+                "/v1/stock/move",
+                &late.query(),
+                &StockMoveRequest { lines: line.lines(), from, to },
+            ),
+            Self::WriteOff { line, location, reason, confirmation, late } => {
                 confirmation.require_for(output, "ask.stock-write-off", || {
                     let loose = line.loose_units.map(|units| format!(" + {units}")).unwrap_or_default();
                     format!("{}{loose} × {}", line.quantity.unwrap_or(0), line.batch.label())
@@ -218,10 +229,13 @@ impl StockCommand {
                     context,
                     node,
                     "/v1/stock/write-off",
+                    &late.query(),
                     &StockWriteOffRequest { lines: line.lines(), location, reason },
                 )
             }
-            Self::Return { delivery, reason } => book(context, node, "/v1/stock/return", &delivery.request(reason)),
+            Self::Return { delivery, reason, late } => {
+                book(context, node, "/v1/stock/return", &late.query(), &delivery.request(reason))
+            }
             Self::List { filter, location } => {
                 let response = node.get("/v1/stock/counted", &filter.query(("location", &location)))?;
                 let lines = stock_tables::balances(output, &Locations::read(context, node)?, &typed(&response)?);
@@ -299,10 +313,16 @@ impl FilterArgs {
 }
 
 /// Posts a booking and prints its entries.
-fn book(context: &CommandContext, node: &NodeClient, path: &str, request: &impl Serialize) -> Result<CommandOutput> {
+fn book(
+    context: &CommandContext,
+    node: &NodeClient,
+    path: &str,
+    query: &[(&str, &str)],
+    request: &impl Serialize,
+) -> Result<CommandOutput> {
     // Read the wards first, so that no error can follow a booking that was made.
     let locations = Locations::read(context, node)?;
-    let response = node.post(path, &[], request)?;
+    let response = node.post(path, query, request)?;
     let page: JournalPage = typed(&response)?;
     Ok(CommandOutput::lines(stock_tables::journal(&context.output, &locations, &page), response))
 }

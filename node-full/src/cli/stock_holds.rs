@@ -2,6 +2,7 @@
 
 use super::{
     CommandContext,
+    corrections::LateArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result, item_text},
     stock::QuantityArgs,
@@ -34,9 +35,11 @@ pub(crate) enum HoldCommand {
         scan: Option<String>,
         #[command(flatten)]
         quantity: QuantityArgs,
-        /// A ward's name or site number; without it, the store.
+        /// The ward that gets the goods; without it, counted stock goes where it came from, and other stock to the store.
         #[arg(long, value_name = "WARD")]
         location: Option<String>,
+        #[command(flatten)]
+        late: LateArgs,
     },
 }
 
@@ -99,10 +102,10 @@ impl HoldCommand {
                     node.post(&format!("/v1/stock/holds/{}/release", path_segment(&id)), &[], &HoldRelease { reason })?;
                 Ok(CommandOutput::lines(vec![output.phrase("done.stock-release", &[("id", &id)])], view))
             }
-            Self::PatientReturn { dispensing, scan, quantity, location } => {
+            Self::PatientReturn { dispensing, scan, quantity, location, late } => {
                 let request =
                     PatientReturn { dispensing, code: scan.unwrap_or_default(), quantity: quantity.given(), location };
-                let view = node.post("/v1/dispensings/return", &[], &request)?;
+                let view = node.post("/v1/dispensings/return", &late.query(), &request)?;
                 let DispensingRecord { quantity, returned_quantity, .. } = typed(&view)?;
                 let [given, returned] =
                     [&quantity, &returned_quantity].map(|quantity| quantity.text(output.language()));

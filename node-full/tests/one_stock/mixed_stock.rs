@@ -2,6 +2,7 @@
 
 use super::{
     HOSPITAL, PHARMACY, Staff, batch_code, gtin,
+    late::as_of_now,
     prescriptions::{DISPENSE, packs, request, with},
     region, trace_code, units,
 };
@@ -19,9 +20,12 @@ async fn give_one(staff: Staff<'_>, lot: &str) -> Value {
     staff.post(DISPENSE, with(request(&staff.patient().await, &gtin(1), packs(1)), "lot", lot)).await
 }
 
+fn delivery_of_b2(quantity: u32) -> Value {
+    json!({ "lines": [{ "code": batch_code(&gtin(1), "B2"), "quantity": quantity }], "prices": [{ "price": "20" }] })
+}
+
 async fn buy_b2(staff: Staff<'_>, quantity: u32) -> Value {
-    let line = json!({ "code": batch_code(&gtin(1), "B2"), "quantity": quantity });
-    staff.post("/v1/goods-in", json!({ "lines": [line], "prices": [{ "price": "20" }] })).await
+    staff.post("/v1/goods-in", delivery_of_b2(quantity)).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -226,15 +230,52 @@ async fn units_that_come_back_to_an_emptied_batch_are_mixed_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_late_batch_may_be_the_surplus_of_another() {
-    for (counted, possible) in [(15, 1), (10, 0)] {
+    for (counted, given, typed, left, amounts) in [
+        (15, 1, 5, [90, 50], "0 200 10 0 190 ?"),
+        (15, 1, 50, [90, 50], "0 200 10 0 190 ?"),
+        (15, 12, 5, [0, 30], "0 200 120 0 60 ?"),
+        (15, 15, 5, [0, 0], "0 200 150 0 0 ?"),
+        (14, 1, 5, [90, 40], "0 200 10 20 170 ?"),
+        (11, 1, 5, [100, 50], "0 200 10 -10 200 ?"),
+        (10, 1, 5, [90, 50], "0 200 10 0 190 ?"),
+    ] {
         let node = region().await;
         let staff = Staff::of(&node, HOSPITAL);
         staff.buy(&gtin(1), 10, "10").await;
-        let path = super::late::as_of_now(&node, "/v1/goods-in");
+        let path = as_of_now(&node, "/v1/goods-in");
         staff.post(&staff.count_packs(&gtin(1), counted).await, json!({ "reason": "Monthly" })).await;
-        give_one(staff, "A1").await;
-        staff.post(&path, json!({ "lines": [{ "code": batch_code(&gtin(1), "B2"), "quantity": 5 }] })).await;
-        assert_eq!(staff.affected(&gtin(1), "B2").await, [0, possible]);
-        assert_eq!(staff.tasks().await.len() as u64, 2 * possible);
+        staff.post(DISPENSE, request(&staff.patient().await, &gtin(1), packs(given))).await;
+        let receipt = staff.post(&path, delivery_of_b2(typed)).await;
+        if typed != 5 {
+            staff.amend(&receipt, json!({ "quantity": 5 })).await;
+        }
+        assert_eq!((on_hand(staff).await, staff.amounts().await.as_str()), (left, amounts), "{counted} {given}");
+        assert_eq!(staff.affected(&gtin(1), "B2").await, [0, u64::from(counted > 10)]);
+        if given == 1 {
+            assert_eq!(staff.tasks().await.len(), if counted > 10 { 2 } else { 0 });
+        }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_open_count_with_a_surplus_is_repeated_after_a_late_batch() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let path = as_of_now(&node, "/v1/goods-in");
+    staff.count_packs(&gtin(1), 15).await;
+    staff.post(&path, delivery_of_b2(5)).await;
+    let found = staff.get("/v1/stocktakes/1").await;
+    assert_eq!(fields(&found["differences"], &["kind", "lot"]), json!([["not-counted", "A1"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn units_that_left_under_the_other_number_are_no_loss() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let receipt = staff.buy(&gtin(1), 10, "10").await;
+    buy_b2(staff, 5).await;
+    staff.post(DISPENSE, request(&staff.patient().await, &gtin(1), packs(8))).await;
+    staff.amend(&receipt, json!({ "quantity": 5, "rest_lot": "B2" })).await;
+    assert_eq!(staff.amounts().await, "0 200 80 0 105 ?");
 }

@@ -4,6 +4,7 @@ mod boxes;
 mod controlled;
 mod corrections;
 mod counter;
+mod counts;
 mod guarantees;
 mod holds;
 mod late;
@@ -24,10 +25,12 @@ mod prescription_terms;
 mod prescriptions;
 mod public_recalls;
 mod receipts;
+mod removals;
 mod routes;
 mod safety_list;
 mod sales;
 mod temperature;
+mod wholesale;
 mod wrong_batch;
 
 use crate::{

@@ -4,6 +4,7 @@ use super::{
     HOSPITAL, Staff, batch_code, gtin,
     late::as_of_now,
     prescriptions::{DISPENSE, packs, request, with},
+    removals::removal,
     tablets, trace_code,
 };
 use crate::{
@@ -102,6 +103,8 @@ enum Mistake {
     Receipt(Value, Value),
     DoubleReceipt(Value),
     Dispensing(Value),
+    /// An entry's number, and the right quantity.
+    Removal(Value, u32),
     /// A request that was only noted on paper.
     Paper(String, Value),
 }
@@ -111,6 +114,11 @@ impl Mistake {
         match self {
             Self::Receipt(receipt, right) => _ = staff.amend(&receipt, right).await,
             Self::Paper(path, body) => _ = staff.post(&path, body).await,
+            Self::Removal(entry, quantity) => {
+                staff
+                    .post("/v1/stock/reverse", json!({ "entry": entry, "quantity": quantity, "reason": "Typo" }))
+                    .await;
+            }
             Self::DoubleReceipt(receipt) => staff.reverse(&receipt).await,
             Self::Dispensing(done) => _ = staff.post("/v1/dispensings/undo", json!({ "dispensing": done["id"] })).await,
         }
@@ -163,7 +171,18 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
             let fill =
                 |product| with(orders[pair + usize::from(product == faulty)].clone(), "quantity", packs(count.into()));
             let give = async |product| staff.post(DISPENSE, fill(product)).await;
-            match below(11) {
+            match below(13) {
+                kind @ (9 | 10) => {
+                    let path = ["/v1/stock/write-off", "/v1/stock/return"][step % 2];
+                    staff.post(path, removal(clean, count)).await;
+                    mistakes.push(if kind == 9 {
+                        Mistake::Paper(as_of_now(&node, path), removal(faulty, count))
+                    } else {
+                        let done = staff.post(path, removal(faulty, 1 + (count + below(4)) % 5)).await;
+                        Mistake::Removal(done["entries"][0]["number"].clone(), count)
+                    });
+                    on_shelf -= count;
+                }
                 6 => {
                     give(clean).await;
                     mistakes.push(Mistake::Paper(as_of_now(&node, DISPENSE), fill(faulty)));

@@ -228,7 +228,27 @@ test("a write-off is reversed from the stock card", async (t) => {
   await call("/v1/stock/write-off", { reason: "Broken", lines: [{ product: gtin, lot: "W1", quantity: 4 }] });
   const page = await open(t, `/stock/card?product=${gtin}`);
   await click(page, "Reverse");
+  await fill(page, { "Quantity that really left": "1", Reason: "Typo" });
+  await click(page, "Save");
+  await row(page, /3 bags.*8 bags.*Typo/).waitFor();
+  await click(page, "Reverse");
   await fill(page, { Reason: "Wrong line" });
   await click(page, "Save");
-  await row(page, /4 bags.*9 bags.*Wrong line/).waitFor();
+  await row(page, /1 bag.*9 bags.*Wrong line/).waitFor();
+});
+
+test("yesterday's breakage is written off as a late entry", async (t) => {
+  const gtin = checked("0690123400047");
+  await hospital.receive({ code: gs1(gtin, "W2"), quantity: 9, medicine: { name_en: "Dropol", pack_size: "1 bag" } });
+  const page = await open(t, "/stock/write-off");
+  await choose(page, "Add a batch", "W2", "W2");
+  await click(page, "Give the reason");
+  await choose(page, "Reason", "Damaged");
+  await page.getByLabel("Late entry: this happened earlier").check();
+  const time = new Date(Date.now() - 86_400_000).toISOString().slice(0, 16);
+  await fill(page, { "Real time": time, "Reason for the late entry": "Night shift" });
+  await click(page, "Write off");
+  await shows(page, "Result");
+  await goTo(page, `/stock/card?product=${gtin}`);
+  await row(page, /8 bags.*late entry.*Night shift/).waitFor();
 });

@@ -5834,6 +5834,16 @@ export interface components {
              * @description The number of its entry in the stock journal.
              */
             entry: number;
+            /**
+             * Format: uint32
+             * @description The further base units that really left.
+             */
+            loose_units?: number | null;
+            /**
+             * Format: uint64
+             * @description The packs that really left, if only the quantity was wrong.
+             */
+            quantity?: number | null;
             /** @description The reason. */
             reason: string;
         };
@@ -10316,7 +10326,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown" | "blocked-return";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -15262,6 +15272,10 @@ export interface operations {
     post_dispensings_return: {
         parameters: {
             query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
                 /** @description The member role in which to act. */
                 as?: string;
             };
@@ -22118,7 +22132,12 @@ export interface operations {
     };
     post_stock_move: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -22389,7 +22408,12 @@ export interface operations {
     };
     post_stock_return: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -22655,7 +22679,12 @@ export interface operations {
     };
     post_stock_write_off: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;

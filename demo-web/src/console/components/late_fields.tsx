@@ -1,6 +1,7 @@
-import { Form, Input } from "antd";
+import { Checkbox, Form, Input } from "antd";
 import dayjs from "dayjs";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
+import { useUser } from "../auth/user.js";
 import { defineMessages, useMessages } from "../i18n/messages.js";
 
 /** The values of `LateFields`, which are also the request's query. */
@@ -24,6 +25,21 @@ export function LateFields(): ReactNode {
   );
 }
 
+/** Lets a pharmacist make a form a late entry. */
+export function LateChoice({ label = "happenedEarlier" }: { label?: keyof typeof LATE }): ReactNode {
+  const t = useMessages(LATE);
+  const [isLate, setLate] = useState(false);
+  if (!useUser().roles.includes("pharmacist")) return null;
+  return (
+    <>
+      <Checkbox className="spaced" checked={isLate} onChange={({ target }) => setLate(target.checked)}>
+        {t(label)}
+      </Checkbox>
+      {isLate && <LateFields />}
+    </>
+  );
+}
+
 /** Builds the query. The time is in the browser's zone, like every time on screen. */
 export const lateQuery = ({ happened_at: time, late_reason: reason = "" }: LateValues): LateValues =>
   time ? { happened_at: dayjs(time).format(), late_reason: reason } : {};
@@ -33,6 +49,7 @@ export const LATE = defineMessages({
   otherPatient: ["Enter for another patient", "改记其他患者"],
   again: ["Enter again", "重新录入"],
   arrivedEarlier: ["Late entry: the goods arrived earlier", "补录：药品此前已到货"],
+  happenedEarlier: ["Late entry: this happened earlier", "补录：此前已实际发生"],
   time: ["Real time", "实际发生时间"],
   timeHint: [
     "The time of day tells whether a stocktake has already seen it.",

@@ -69,6 +69,8 @@ pub enum Warning {
     WriteOffNeeded,
     /// The node cannot reach the validators, so it knows no recall that is newer than its last block.
     RecallsUnknown,
+    /// Returned goods are recalled, held or expired. They go to the store, and stay blocked.
+    BlockedReturn,
 }
 
 impl Warning {

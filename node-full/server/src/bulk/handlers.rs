@@ -16,7 +16,7 @@ use medproof_pharmacy::{
         service::{Booking, overview, requests},
         types::{JournalAnchored, JournalEntry, JournalPage},
     },
-    domain::stock::handover,
+    domain::stock::{handover, late::LateParams},
     workflows::corrections::removal,
     workflows::goods_in::service::adapters,
 };
@@ -38,18 +38,32 @@ pub(crate) async fn receive(
 }
 
 /// Books a move.
-pub(crate) async fn transfer(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn transfer(
+    State(app): State<SharedState>,
+    late: Query<LateParams>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let late = late.checked(&app.node, context.caller()?)?;
     let mut warning = None;
     let response = book(&app.node, &context, &bytes, |node, booking, request| {
-        requests::transfer(node, booking, request)
+        requests::transfer_as_of(node, booking, request, late.as_ref())
             .inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
     })?;
     Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(&app.node))))
 }
 
 /// Books a write-off.
-pub(crate) async fn write_off(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    book(&app.node, &context, &bytes, requests::write_off)
+pub(crate) async fn write_off(
+    State(app): State<SharedState>,
+    late: Query<LateParams>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let late = late.checked(&app.node, context.caller()?)?;
+    book(&app.node, &context, &bytes, |node, origin, request| {
+        requests::write_off_as_of(node, origin, request, late.as_ref())
+    })
 }
 
 /// Reverses a write-off or a return to the supplier.
@@ -60,10 +74,14 @@ pub(crate) async fn reverse(State(app): State<SharedState>, context: RequestCont
 /// Books a return to the supplier.
 pub(crate) async fn return_to_supplier(
     State(app): State<SharedState>,
+    late: Query<LateParams>,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    book(&app.node, &context, &bytes, requests::return_to_supplier)
+    let late = late.checked(&app.node, context.caller()?)?;
+    book(&app.node, &context, &bytes, |node, origin, request| {
+        requests::return_as_of(node, origin, request, late.as_ref())
+    })
 }
 
 /// The filters for balances and journal entries.

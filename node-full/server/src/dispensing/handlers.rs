@@ -123,11 +123,14 @@ pub(crate) async fn discard(
 /// Books medicine that a patient brings back, and puts it on hold.
 pub(crate) async fn patient_return(
     State(app): State<SharedState>,
+    late: Query<LateParams>,
     context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (request, call) = (request::json(&context, &bytes)?, member_request(&context)?);
-    Ok(response::json(&block_in_place(|| service::returns::book(&app.node, &app.records, call, &request))?))
+    let late = late.checked(&app.node, call.caller)?;
+    let done = block_in_place(|| service::returns::book_as_of(&app.node, &app.records, call, &request, late.as_ref()))?;
+    Ok(response::json(&done))
 }
 
 /// Corrects the batch of a dispensing from counted stock.

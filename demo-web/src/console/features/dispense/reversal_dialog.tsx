@@ -8,6 +8,7 @@ import { productCode } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
+import { LateChoice, lateQuery, type LateValues } from "../../components/late_fields.js";
 import { formatUnits, unitName } from "../../components/quantity.js";
 import { formatTime } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
@@ -47,7 +48,7 @@ interface ReversalDialogProps {
   onClose: () => void;
 }
 
-interface Values {
+interface Values extends LateValues {
   id?: string;
   quantity?: string;
   lot?: string;
@@ -84,7 +85,7 @@ export function ReversalDialog({
   const choose = (id: string | undefined): Dispensing | undefined =>
     candidates.data?.find((found, _, all) => found.id === id || all.length === 1);
   const chosen = choose(Form.useWatch("id", form));
-  const submit = async ({ id, quantity = "", lot = "", text = "" }: Values): Promise<void> => {
+  const submit = async ({ id, quantity = "", lot = "", text = "", ...late }: Values): Promise<void> => {
     const dispensing = choose(id);
     if (!dispensing) throw new InputError(t(candidates.data?.length ? "chooseOne" : "nothing"));
     const request = { ...("code" in source && source), dispensing: dispensing.id };
@@ -100,6 +101,7 @@ export function ReversalDialog({
       kind === "undo"
         ? api.POST("/v1/dispensings/undo", { params: { query: text.trim() ? { reason: text } : {} }, body: request })
         : api.POST("/v1/dispensings/return", {
+            params: { query: lateQuery(late) },
             body: { ...request, quantity: toQuantity(quantity, dispensing.quantity.unit) },
           });
     desk.noteReversal(await body(pending), kind === "return");
@@ -163,7 +165,7 @@ export function ReversalDialog({
                   <Input autoComplete="off" />
                 </Form.Item>
               )}
-              {kind !== "return" && <TextField kind={kind} />}
+              {kind === "return" ? <LateChoice /> : <TextField kind={kind} />}
               {kind !== "discard" && chosen && !chosen.record && <p className="secondary">{t("noRecord")}</p>}
             </>
           )

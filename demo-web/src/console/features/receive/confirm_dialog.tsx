@@ -1,11 +1,10 @@
 import { Alert, Checkbox, Collapse, Form, Input } from "antd";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import { randomKey } from "../../api/client.js";
 import { objectionsIn } from "../../api/override.js";
 import { medicineName, useMemberNames, useSettings } from "../../api/queries.js";
-import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";
-import { LATE, LateFields, lateQuery, type LateValues } from "../../components/late_fields.js";
+import { LateChoice, lateQuery, type LateValues } from "../../components/late_fields.js";
 import { OverrideFields, type OverrideValues, toOverride } from "../../components/override_fields.js";
 import { PriceField, typedPrice } from "../../components/price_field.js";
 import { packName, unitName } from "../../components/quantity.js";
@@ -144,7 +143,7 @@ export function ConfirmDialog({
           </Form.Item>
           <LocationField />
           <CostFields accepted={accepted} />
-          <LateChoice />
+          <LateChoice label="arrivedEarlier" />
         </>
       )}
       {(differsFromOrder || lines.some(({ finding }) => finding === "surplus")) && (
@@ -192,20 +191,6 @@ function CostFields({ accepted }: { accepted: CheckedLine[] }): ReactNode {
     medicines.size > 0 && (
       <Collapse className="spaced" size="small" items={[{ key: "costs", label: t("costs"), children }]} />
     )
-  );
-}
-
-function LateChoice(): ReactNode {
-  const t = useMessages(LATE);
-  const [isLate, setLate] = useState(false);
-  if (!useUser().roles.includes("pharmacist")) return null;
-  return (
-    <>
-      <Checkbox className="spaced" checked={isLate} onChange={({ target }) => setLate(target.checked)}>
-        {t("arrivedEarlier")}
-      </Checkbox>
-      {isLate && <LateFields />}
-    </>
   );
 }
 

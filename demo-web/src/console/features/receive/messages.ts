@@ -94,6 +94,10 @@ export const MESSAGES = defineMessages({
     "It looks like a medicine that you have under another code.",
     "与已有药品的信息相同，但编码不同。",
   ],
+  "warning.blocked-return": [
+    "Returned goods that are recalled, on hold or expired. They stay blocked; keep them apart.",
+    "退回的药品已召回、停用或过期，入库后仍不可使用，请单独存放。",
+  ],
   "warning.possibly-recalled": [
     "A recall letter may cover these goods. They are blocked until a pharmacist decides.",
     "该药品可能涉及召回，入库后先行停用，待药师判定。",

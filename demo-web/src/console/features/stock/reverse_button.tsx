@@ -3,18 +3,18 @@ import { type ReactNode, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { api, type Schema } from "../../api/client.js";
 import { FormDialog } from "../../components/form_dialog.js";
-import { QuantityText } from "../../components/quantity.js";
+import { type PacksAndUnits, QuantityInput, QuantityText } from "../../components/quantity.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { defineMessages, useMessages } from "../../i18n/messages.js";
 
-/** Reverses the write-off or the return to the supplier with this journal number. */
+/** Reverses the write-off or the return to the supplier with this journal number, or corrects its quantity. */
 export function ReverseButton({ number, entry }: { number: number; entry: Schema<"StockCardEntry"> }): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const [isOpen, setOpen] = useState(false);
-  const submit = ({ reason }: { reason: string }): Promise<unknown> =>
-    api.POST("/v1/stock/reverse", { body: { entry: number, reason } });
+  const submit = ({ reason, amount }: { reason: string; amount?: PacksAndUnits }): Promise<unknown> =>
+    api.POST("/v1/stock/reverse", { body: { entry: number, reason, ...amount } });
   return (
     <>
       <Button type="link" size="small" onClick={() => setOpen(true)}>
@@ -28,6 +28,9 @@ export function ReverseButton({ number, entry }: { number: number; entry: Schema
             </strong>
           </p>
           <p>{t("effect")}</p>
+          <Form.Item name="amount" label={t("amount")} extra={t("amountHint")}>
+            <QuantityInput label={t("amount")} contents={entry.change} />
+          </Form.Item>
           <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
             <Input autoComplete="off" />
           </Form.Item>
@@ -40,8 +43,10 @@ export function ReverseButton({ number, entry }: { number: number; entry: Schema
 const MESSAGES = defineMessages({
   reverse: ["Reverse", "冲红"],
   effect: [
-    "Only if these goods never left. They come back on hold, until quality assurance releases them.",
-    "仅用于药品实际并未出库的情况。恢复的库存先行隔离，由质量管理人员放行。",
+    "Goods that never left come back on hold, until quality assurance releases them.",
+    "实际未出库的药品恢复库存并先行隔离，由质量管理人员放行。",
   ],
-  done: ["The entry is reversed", "已冲红"],
+  amount: ["Quantity that really left", "实际出库数量"],
+  amountHint: ["Leave it empty to reverse the whole entry.", "整笔冲红的不必填写。"],
+  done: ["The entry is corrected", "已更正"],
 });

@@ -10,13 +10,14 @@ use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     event::EventKind,
     identity::{Lot, MemberId, PackId, ProductCode},
+    log::LeafIndex,
 };
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
     node::Node,
 };
-use medproof_platform::api::problem::Problem;
+use medproof_platform::{api::problem::Problem, history};
 use medproof_rules::body::{Act, number};
 use std::collections::{HashMap, hash_map::Entry};
 
@@ -67,8 +68,16 @@ impl<'a> EventCheck<'a> {
         }
     }
 
-    /// Returns the reason why the event must not name the item. Returning and destroying always stay possible.
+    /// Returns the reason why the event must not name the item. Returning, receiving a return and destroying always stay
+    /// possible.
     pub(crate) fn restriction(&mut self, item: &CanonicalItem) -> Result<Option<Restriction>> {
+        let Some(found) = self.of_item(item)? else { return Ok(None) };
+        let is_return = self.kind == number::RECEIVE
+            && history::is_returned(&self.index, &item.path(&self.index.paths()), LeafIndex(u64::MAX))?;
+        Ok((!is_return).then_some(found))
+    }
+
+    fn of_item(&mut self, item: &CanonicalItem) -> Result<Option<Restriction>> {
         if self.purpose().is_none() && !matches!(self.kind, number::RECEIVE | number::RELEASE) {
             return Ok(None);
         }

@@ -1,4 +1,4 @@
-//! Late entries: receipts and dispensings that staff enter from paper after they have happened.
+//! Late entries: movements that staff enter from paper after they have happened.
 
 use super::{counted::service::checked_text, notes::MovementNote};
 use jiff::{Timestamp, civil::DateTime};

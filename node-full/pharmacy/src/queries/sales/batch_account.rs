@@ -4,7 +4,10 @@
 //! have been without the mistake.
 
 use super::holding::{Amount, Holding, difference};
-use crate::domain::{money::UnitValue, prices::costs::ReceivedBatch};
+use crate::domain::{
+    money::UnitValue,
+    prices::{Position, costs::ReceivedBatch},
+};
 
 pub(super) struct BatchAccount {
     pub(super) holding: Holding,
@@ -14,24 +17,28 @@ pub(super) struct BatchAccount {
     steps: Vec<Step>,
     /// The cost at the last surplus or loss among them.
     adjusted_cost: Option<UnitValue>,
+    /// The earlier values of `start` and `steps`. Reversing a removal can show that the stock was never empty.
+    earlier: Vec<(Holding, Vec<Step>)>,
 }
 
 enum Step {
     Purchase(Option<ReceivedBatch>, Holding),
     Change(i64),
     Adjustment(i64),
+    /// The place of a write-off, return or shipment, with the changes in stock and value that still stand.
+    Removal(Position, i64, Amount),
     Revaluation(Option<UnitValue>),
 }
 
 impl BatchAccount {
     pub(super) const fn new(holding: Holding) -> Self {
-        Self { holding, start: holding, steps: Vec::new(), adjusted_cost: None }
+        Self { holding, start: holding, steps: Vec::new(), adjusted_cost: None, earlier: Vec::new() }
     }
 
     /// Like [`Holding::purchase`].
     pub(super) fn purchase(&mut self, receipt: Option<ReceivedBatch>, goods: Holding) -> (Amount, Amount) {
         if self.holding.units == 0 {
-            self.steps.clear();
+            self.earlier.push((self.start, std::mem::take(&mut self.steps)));
             self.adjusted_cost = None;
         }
         self.record(Step::Purchase(receipt, goods));
@@ -67,6 +74,45 @@ impl BatchAccount {
         if earlier.is_some() { (earlier, difference(change, earlier)) } else { (change, Some(0)) }
     }
 
+    /// Like [`Self::adjust`], for the removal `entry`. Positive `units` reverse it at its own cost.
+    pub(super) fn remove(&mut self, entry: Position, units: i64) -> (Amount, Amount) {
+        if units < 0 {
+            let amount = { self.holding }.change(units);
+            self.record(Step::Removal(entry, units, amount));
+            return (self.holding.change(units), Some(0));
+        }
+        let before = self.holding.value();
+        let mut rest = units;
+        let mut sum = Some(0);
+        while rest > 0
+            && let Some(Step::Removal(_, removed, amount)) = self.find_removal(entry)
+        {
+            let part = rest.min(-*removed);
+            let value = amount.map(|amount| amount.saturating_mul(part.into()) / i128::from(-*removed));
+            *removed += part;
+            *amount = difference(*amount, value);
+            sum = difference(sum, value);
+            rest -= part;
+        }
+        if rest < units {
+            self.holding = Holding { units: self.holding.units + units - rest, cost: self.average() };
+        }
+        let sum = sum.zip(self.change(rest)).map(|(own, at_average)| own + at_average);
+        let change = difference(self.holding.value(), before);
+        (sum, if change == sum { Some(0) } else { difference(change, sum) })
+    }
+
+    /// Finds the newest step that still removes units for `entry`, and makes it a part of the average again.
+    fn find_removal(&mut self, entry: Position) -> Option<&mut Step> {
+        let is_its = |step: &Step| matches!(step, Step::Removal(it, ..0, _) if *it == entry);
+        if !self.steps.iter().any(is_its) {
+            let first = self.earlier.iter().rposition(|(_, steps)| steps.iter().any(is_its))?;
+            self.start = self.earlier.get(first)?.0;
+            self.steps.splice(..0, self.earlier.drain(first..).flat_map(|(_, steps)| steps));
+        }
+        self.steps.iter_mut().rfind(|step| is_its(step))
+    }
+
     /// Like [`Holding::revalue`].
     pub(super) fn revalue(&mut self, cost: Option<UnitValue>) -> Amount {
         self.record(Step::Revaluation(cost));
@@ -77,6 +123,13 @@ impl BatchAccount {
     pub(super) fn amend(&mut self, receipt: &ReceivedBatch, units: i64, cost: Option<UnitValue>) -> Amount {
         let mut rest = units;
         let mut is_found = false;
+        for step in self.earlier.iter_mut().flat_map(|(_, steps)| steps) {
+            if let Step::Purchase(Some(of_step), goods) = step
+                && of_step == receipt
+            {
+                goods.cost = cost.or(goods.cost);
+            }
+        }
         for step in &mut self.steps {
             if let Step::Purchase(Some(of_step), goods) = step
                 && of_step == receipt
@@ -102,7 +155,7 @@ impl BatchAccount {
             match step {
                 Step::Purchase(_, goods) if goods.units == 0 && index > 0 => {}
                 Step::Purchase(_, goods) => _ = holding.purchase(goods.units, goods.cost),
-                Step::Change(units) | Step::Adjustment(units) => holding.units += units,
+                Step::Change(units) | Step::Adjustment(units) | Step::Removal(_, units, _) => holding.units += units,
                 Step::Revaluation(cost) => holding.cost = *cost,
             }
         }

@@ -11,6 +11,7 @@ pub(crate) mod handovers;
 mod holding;
 mod movements;
 mod origin;
+mod removals;
 mod statement;
 pub mod types;
 pub mod value;

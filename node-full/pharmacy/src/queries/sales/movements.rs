@@ -8,6 +8,7 @@ use super::{
     handovers,
     holding::{Amount, Holding, difference},
     origin::{Origin, OriginReader, Purchase},
+    removals::{Removal, RemovalKind},
 };
 use crate::domain::{
     medicines::{
@@ -88,6 +89,8 @@ pub(super) struct Batch {
     receipts: BTreeMap<ReceivedBatch, Holding>,
     /// Whether the cost depends on earlier movements than those read so far.
     needs_history: bool,
+    /// The units that came back from each removal that has not been read yet.
+    restored: BTreeMap<Position, i64>,
     /// The cost of the dispensings from each position on.
     sale_costs: Vec<(Position, Option<UnitValue>)>,
     /// The cost of each dispensing that a correction moved to this batch.
@@ -98,8 +101,9 @@ pub(super) struct Batch {
 pub(super) struct Movement {
     pub(super) row: CardRow,
     pub(super) contents: PackContents,
-    /// The base units, without moves between locations.
+    /// The base units, without moves between locations and without `removals`.
     pub(super) flows: StockFlows,
+    removals: Vec<Removal>,
     origin: Origin,
 }
 
@@ -110,6 +114,8 @@ pub(super) enum Posting<'a> {
     Return(i64, Amount),
     /// A dispensing or a reversal, with the average cost.
     Sale(&'a Movement, Amount, Option<UnitValue>),
+    /// A sale to a member or its reversal, with the price of one base unit.
+    Shipment(i64, Amount, Option<UnitValue>),
     Loss(i64, Amount),
     Correction(i64, Amount),
 }
@@ -209,6 +215,15 @@ impl<'a> MedicineHistory<'a> {
         let Some(batch) = self.batches.get_mut(&key) else { return Ok(()) };
         let prices = self.prices.get(&movement.row.key.product);
         let mut post = |posting| post(&key, prices, posting);
+        for Removal { left_at, units, kind } in &movement.removals {
+            let (amount, correction) = batch.account.remove(*left_at, *units);
+            post(match *kind {
+                RemovalKind::Loss => Posting::Loss(*units, amount),
+                RemovalKind::Return => Posting::Return(*units, amount),
+                RemovalKind::Sale(price) => Posting::Shipment(*units, amount, price),
+            })?;
+            post(Posting::Correction(0, correction))?;
+        }
         let StockFlows { received, dispensed, written_off, returned, adjusted, .. } = movement.flows;
         match &movement.origin {
             Origin::Purchase(Purchase { receipt, cost }) | Origin::Transfer(Purchase { receipt, cost }) => {
@@ -232,6 +247,7 @@ impl<'a> MedicineHistory<'a> {
                 post(self.books.received(Some(receipt), received, amount)?)?;
                 post(Posting::Correction(0, difference(batch.account.amend(receipt, received, None), amount)))?;
             }
+            Origin::Shift => return post(Posting::Correction(adjusted, batch.account.change(adjusted))),
             _ => post(Posting::Correction(received, batch.account.change(received)))?,
         }
         if let Origin::TakeBack(packs) = &movement.origin {
@@ -254,14 +270,7 @@ impl<'a> MedicineHistory<'a> {
         if dispensed == 0 {
             return Ok(());
         }
-        let change = batch.account.change(-dispensed);
-        let cost = batch.sale_cost(self.books, movement)?;
-        if cost == batch.account.holding.cost {
-            return post(Posting::Sale(movement, change, cost));
-        }
-        let amount = cost.map(|cost| cost.times(-dispensed));
-        post(Posting::Sale(movement, amount, cost))?;
-        post(Posting::Correction(0, difference(change, amount)))
+        batch.sell(self.books, movement)?.into_iter().try_for_each(post)
     }
 
     fn change_costs_before(&mut self, end: UnixMillis, post: &mut Post<'_>) -> Result<(), Problem> {
@@ -329,12 +338,20 @@ impl<'a> MedicineHistory<'a> {
 
     fn take_back(&mut self, row: CardRow) -> Result<(), Problem> {
         let contents = self.contents(&row.key)?;
-        let flows = StockFlows { moved_in: 0, moved_out: 0, ..row.movements.units(&row.key, contents) };
-        let origin = OriginReader { books: self.books, costs: &self.costs, row: &row, contents }.read(flows)?;
+        let mut flows = StockFlows { moved_in: 0, moved_out: 0, ..row.movements.units(&row.key, contents) };
+        let change = flows.net();
+        let reader = OriginReader { books: self.books, costs: &self.costs, row: &row, contents };
+        let removals = reader.take_removals(&mut flows)?;
+        let origin = reader.read(flows)?;
         let batch = self.batch(&row.key)?;
-        batch.account.holding.units -= flows.net();
-        batch.needs_history = !matches!(origin, Origin::Purchase(_)) || batch.account.holding.units != 0;
-        self.movements.push(Movement { row, contents, flows, origin });
+        batch.account.holding.units -= change;
+        for Removal { left_at, units, .. } in &removals {
+            let open = batch.restored.remove(left_at).unwrap_or(0) + units;
+            batch.restored.extend((open > 0).then_some((*left_at, open)));
+        }
+        batch.needs_history =
+            !matches!(origin, Origin::Purchase(_)) || batch.account.holding.units != 0 || !batch.restored.is_empty();
+        self.movements.push(Movement { row, contents, flows, removals, origin });
         Ok(())
     }
 
@@ -348,6 +365,7 @@ impl<'a> MedicineHistory<'a> {
             account: BatchAccount::new(Holding { units: 0, cost }),
             receipts: BTreeMap::new(),
             needs_history: true,
+            restored: BTreeMap::new(),
             sale_costs: Vec::new(),
             moved_costs: BTreeMap::new(),
         };
@@ -379,6 +397,18 @@ impl Batch {
         let mut kept = Holding { units: goods.units - signed(taken_back * self.contents.size()), ..*goods };
         goods.cost = cost;
         kept.revalue(cost)
+    }
+
+    /// Books a dispensing or a reversal. Returns the sale, and its difference from the average.
+    fn sell<'a>(&mut self, books: &Books, movement: &'a Movement) -> Result<[Posting<'a>; 2], Problem> {
+        let units = -movement.flows.dispensed;
+        let change = self.account.change(units);
+        let cost = self.sale_cost(books, movement)?;
+        if cost == self.account.holding.cost {
+            return Ok([Posting::Sale(movement, change, cost), Posting::Correction(0, Some(0))]);
+        }
+        let amount = cost.map(|cost| cost.times(units));
+        Ok([Posting::Sale(movement, amount, cost), Posting::Correction(0, difference(change, amount))])
     }
 
     /// Returns the cost of a dispensing, which is the current one, or for a reversal that of its dispensing.

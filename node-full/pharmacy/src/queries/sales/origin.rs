@@ -9,7 +9,7 @@ use crate::domain::{
         costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, RECEIPT_OF_ENTRY, ReceivedBatch},
     },
     stock::{
-        counted::service::{corrections::Correction, journal},
+        counted::service::{corrections::Correction, journal, restatement::SHIFTS},
         inventory::{service::book::CardRow, types::balance::StockFlows},
         notes::MovementNote,
     },
@@ -37,6 +37,8 @@ pub(super) enum Origin {
     TakeBack(Vec<(ReceivedBatch, PackId)>),
     /// A correction reverses an earlier adjustment.
     ReversedAdjustment,
+    /// Units move between two batches that were taken for each other.
+    Shift,
     Other,
 }
 
@@ -65,6 +67,9 @@ impl OriginReader<'_> {
 
     fn of_entry(&self, number: u64, flows: StockFlows) -> Result<Origin, Problem> {
         let Books { book, member, .. } = self.books;
+        if flows.adjusted != 0 && SHIFTS.contains(book.rows(), &(*member, number))? {
+            return Ok(Origin::Shift);
+        }
         if flows.received == 0 {
             let is_reversal = flows.adjusted != 0 && Correction::of_entry(book.rows(), *member, number)?.is_some();
             return Ok(if is_reversal { Origin::ReversedAdjustment } else { Origin::Other });

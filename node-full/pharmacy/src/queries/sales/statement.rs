@@ -8,6 +8,7 @@ use super::{
 };
 use crate::domain::{
     medicines::{service::past_links::PastLinks, types::quantity::PackContents},
+    money::UnitValue,
     stock::inventory::service::balance::name_with_strength,
 };
 use medproof_basics::messages::Language;
@@ -123,20 +124,23 @@ fn figures(
     let mut unpriced = BTreeMap::<BatchKey, i64>::new();
     history.replay(&mut |key, prices, posting| {
         let Some((row, imported)) = figures.get_mut(key) else { return Ok(()) };
+        let mut sell = |units: i64, amount, price: Option<UnitValue>| {
+            if price.is_none() {
+                *unpriced.entry(key.clone()).or_default() += units;
+            }
+            row.sales.subtract(-units, amount);
+            row.revenue.add(units, price.map(|price| price.times(units)));
+        };
         match posting {
             Posting::Opening(units, amount) => imported.add(units, amount),
             Posting::Purchase(units, amount) => row.purchases.add(units, amount),
             Posting::Correction(units, amount) => row.corrections.add(units, amount),
             Posting::Return(units, amount) => row.returns.subtract(units, amount),
             Posting::Loss(units, amount) => row.losses.subtract(units, amount),
+            Posting::Shipment(units, amount, price) => sell(-units, amount, price),
             Posting::Sale(movement, amount, _) => {
-                let (units, position) = (movement.flows.dispensed, handovers::sold_at(books, movement)?);
-                let price = books.price(prices, position, movement.contents)?;
-                if price.is_none() {
-                    *unpriced.entry(key.clone()).or_default() += units;
-                }
-                row.sales.subtract(-units, amount);
-                row.revenue.add(units, price.map(|price| price.times(units)));
+                let price = books.price(prices, handovers::sold_at(books, movement)?, movement.contents)?;
+                sell(movement.flows.dispensed, amount, price);
             }
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! Reverses a write-off of counted stock, or its return to the supplier.
+//! Reverses a write-off of counted stock or its return to the supplier, or corrects the quantity.
 
 use crate::domain::{
     controlled,
@@ -6,7 +6,7 @@ use crate::domain::{
     stock::counted::{
         service::{
             Booking,
-            batch::Batch,
+            batch::{Amount, Batch},
             checked_text,
             corrections::{Correction, Moment},
             journal::{self, Head},
@@ -29,11 +29,15 @@ use serde::Deserialize;
 pub struct EntryReversal {
     /// The number of its entry in the stock journal.
     entry: u64,
+    /// The packs that really left, if only the quantity was wrong.
+    quantity: Option<u64>,
+    /// The further base units that really left.
+    loose_units: Option<u32>,
     /// The reason.
     reason: String,
 }
 
-/// Books the goods back, and returns the new entries. They go on hold, because somebody once had a reason to remove them.
+/// Books the difference from the right quantity, and returns the new entries.
 pub fn reverse(node: &Node, booking: Booking<'_>, request: &EntryReversal) -> Result<Vec<JournalEntry>, Problem> {
     let member = booking.member;
     let reason = checked_text("reason", Some(&request.reason))?.ok_or_else(|| invalid::missing("reason"))?;
@@ -49,41 +53,56 @@ pub fn reverse(node: &Node, booking: Booking<'_>, request: &EntryReversal) -> Re
     let purchase = entry.details.order.as_ref().map(|order| Purchase::find(node, member, order)).transpose()?;
     let entries = writer::commit(node, booking, entry.kind, |journal| {
         location::require_known(node, journal.tx, member, site)?;
-        let before = journal.stock(&batch, site)?;
-        let units = Some(removed_units(journal, &batch, &entry)?).filter(|units| *units > 0).ok_or_else(refusal)?;
+        let contents = journal.stock(&batch, site)?.contents;
         let root = Correction::root(journal.tx, member, entry.number)?;
-        let time_ms = Moment::time_of(journal.tx, member, &entry)?;
-        let details = EntryDetails { reason: Some(format!("#{} {reason}", entry.number)), ..entry.details.clone() };
-        journal.correct_quantity(entry.kind, (&batch, site), (root, time_ms), (units, true), details)?;
-        journal.forget_returned(root)?;
-        // Staff may enter the right quantity again, which that count has seen too.
-        if journal.count_after(&batch, site, root)?.is_some() {
-            journal.request_recount(&batch, site)?;
+        let booked = -journal.net_units((&batch, site), root, Some(entry.kind))?;
+        let right = match (request.quantity.unwrap_or(0), request.loose_units.unwrap_or(0)) {
+            (0, 0) => 0,
+            (packs, loose) => Amount { packs, loose: loose.into() }.units(contents)?,
+        };
+        if booked <= 0 || booked == right {
+            return Err(refusal());
         }
-        let added = journal.stock(&batch, site)?.units.saturating_sub(before.units);
-        if added > 0 {
-            journal.hold(
-                &batch,
-                site,
-                added,
-                StoredHold { note: Some(reason), ..journal.new_hold(HoldReason::Inspection)? },
-            )?;
-            journal.reopen_mixes(&batch, site, time_ms)?;
+        book(journal, (&batch, &entry, root), [booked, right], reason)?;
+        let Some(purchase) = &purchase else { return Ok(()) };
+        let [before, after] = [booked, right].map(|units| units.unsigned_abs() / contents.size());
+        let goods = [(batch.product.clone(), u32::try_from(before.abs_diff(after)).unwrap_or(u32::MAX))];
+        if after <= before {
+            return purchase.cancel_return(journal.tx, &goods);
         }
-        let packs = u32::try_from(units.unsigned_abs() / before.contents.size()).unwrap_or(u32::MAX);
-        purchase.iter().try_for_each(|it| it.cancel_return(journal.tx, &[(batch.product.clone(), packs)]))
+        purchase.check_return(journal.tx, &goods)?;
+        purchase.book_return(journal.tx, &booking.request, &goods)
     })?;
     node.local_changes().note(member, LocalChange::Orders);
     Ok(entries)
 }
 
-/// Returns the base units that the entry still takes from its batch, after all corrections.
-fn removed_units(journal: &JournalWriter<'_>, batch: &Batch, entry: &JournalEntry) -> Result<i64, Problem> {
-    let root = |number| Correction::root(journal.tx, journal.booking.member, number);
-    let size = journal.stock(batch, SiteId(entry.site))?.contents.size();
-    let mut units = 0;
-    for other in journal.live_entries(batch)?.iter().filter(|it| it.kind == entry.kind) {
-        units -= if root(other.number)? == root(entry.number)? { other.units_at(size) } else { 0 };
+/// Changes the removed units. Those that come back go on hold, because somebody once had a reason to remove them.
+fn book(
+    journal: &mut JournalWriter<'_>,
+    (batch, entry, root): (&Batch, &JournalEntry, u64),
+    [booked, right]: [i64; 2],
+    reason: String,
+) -> Result<(), Problem> {
+    let site = SiteId(entry.site);
+    let before = journal.stock(batch, site)?.units;
+    let time_ms = Moment::time_of(journal.tx, journal.booking.member, entry)?;
+    let details = EntryDetails { reason: Some(format!("#{} {reason}", entry.number)), ..entry.details.clone() };
+    journal.correct_quantity(entry.kind, (batch, site), (root, time_ms), (booked - right, right > 0), details)?;
+    journal.forget_returned(root)?;
+    // Staff may enter it again as happening now, although that count has seen it.
+    if right == 0 && journal.count_after(batch, site, root)?.is_some() {
+        journal.request_recount(batch, site)?;
     }
-    Ok(units)
+    let added = journal.stock(batch, site)?.units.saturating_sub(before);
+    if added > 0 {
+        journal.hold(
+            batch,
+            site,
+            added,
+            StoredHold { note: Some(reason), ..journal.new_hold(HoldReason::Inspection)? },
+        )?;
+        journal.reopen_mixes(batch, site, time_ms)?;
+    }
+    Ok(())
 }

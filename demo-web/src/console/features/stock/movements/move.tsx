@@ -5,6 +5,7 @@ import { api, body } from "../../../api/client.js";
 import { useWards } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";
 import { Loaded } from "../../../components/error_alert.js";
+import { LateChoice, lateQuery, type LateValues } from "../../../components/late_fields.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { MESSAGES as STOCK } from "../messages.js";
 import { useGoods } from "./goods.js";
@@ -24,18 +25,24 @@ export function MovePage(): ReactNode {
     const hasStore = mayPutAway || !hasPacks;
     const hint = wards.data?.length === 0 ? t("noWards") : !hasStore && t("notToStore");
     return (
-      <Form.Item name="to" label={t("destination")} extra={hint} rules={[{ required: true }]}>
-        <LocationSelect hasStore={hasStore} />
-      </Form.Item>
+      <>
+        <Form.Item name="to" label={t("destination")} extra={hint} rules={[{ required: true }]}>
+          <LocationSelect hasStore={hasStore} />
+        </Form.Item>
+        {!hasPacks && <LateChoice />}
+      </>
     );
   };
   return (
-    <MovementPage<{ to: string }>
+    <MovementPage<{ to: string } & LateValues>
       kind="move"
       goods={goods}
       fields={fields}
-      sendCounted={({ to }, from, lines) =>
-        api.POST("/v1/stock/move", { body: { from, lines, ...(to !== STORE && { to }) } })
+      sendCounted={({ to, ...late }, from, lines) =>
+        api.POST("/v1/stock/move", {
+          params: { query: lateQuery(late) },
+          body: { from, lines, ...(to !== STORE && { to }) },
+        })
       }
       sendPacks={({ to }, codes) =>
         body(

@@ -5,6 +5,7 @@ import { useMemberNames, useMembers } from "../../../api/queries.js";
 import { useUser } from "../../../auth/user.js";
 import { Loaded } from "../../../components/error_alert.js";
 import { MemberSelect } from "../../../components/fields.js";
+import { LateChoice, lateQuery, type LateValues } from "../../../components/late_fields.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { useGoods } from "./goods.js";
@@ -12,7 +13,7 @@ import { MESSAGES, RETURN_REASONS } from "./messages.js";
 import { type MovementContext, MovementPage, ReasonField, useReasonText } from "./movement_page.js";
 
 /** A return has `member` if the supplier is on the ledger. */
-interface Values {
+interface Values extends LateValues {
   member?: number;
   name?: string;
   reason: number;
@@ -29,12 +30,13 @@ export function ReturnForm({ initialReason, ...context }: MovementContext & { in
   const [memberName, reasonText] = [useMemberNames(), useReasonText(RETURN_REASONS)];
   const members = useMembers();
   const sendCounted = (
-    { member, name = "", reason, note }: Values,
+    { member, name = "", reason, note, ...late }: Values,
     location: string,
     lines: Schema<"CountedLine">[],
   ): Promise<unknown> => {
     const supplier = member === undefined ? name.trim() : memberName(member);
     return api.POST("/v1/stock/return", {
+      params: { query: lateQuery(late) },
       body: { location, lines, supplier, reason: reasonText(reason), delivery_note: note?.trim() || null },
     });
   };
@@ -60,10 +62,14 @@ export function ReturnForm({ initialReason, ...context }: MovementContext & { in
     <MovementPage<Values>
       {...context}
       kind="return"
-      fields={({ hasCounted }) => (
-        <Loaded query={members}>
-          {(all) => <Fields hasCounted={hasCounted} members={all} initialReason={initialReason} />}
-        </Loaded>
+      fields={({ hasCounted, hasPacks }) => (
+        <>
+          {" "}
+          <Loaded query={members}>
+            {(all) => <Fields hasCounted={hasCounted} members={all} initialReason={initialReason} />}
+          </Loaded>
+          {!hasPacks && <LateChoice />}
+        </>
       )}
       sendCounted={sendCounted}
       sendPacks={sendPacks}

@@ -5,6 +5,7 @@ import { api, body } from "../../../api/client.js";
 import type { ScannedItem } from "../../../components/scan_list.js";
 import { medicineName } from "../../../api/queries.js";
 import { ErrorAlert } from "../../../components/error_alert.js";
+import { LateChoice, lateQuery, type LateValues } from "../../../components/late_fields.js";
 import { COMMON } from "../../../i18n/common.js";
 import { useLanguage } from "../../../i18n/language.js";
 import { useMessages } from "../../../i18n/messages.js";
@@ -36,16 +37,18 @@ export function WriteOffPage(): ReactNode {
           <Input maxLength={150} />
         </Form.Item>
       )}
+      {items.length === 0 && <LateChoice />}
     </>
   );
   return (
-    <MovementPage<{ reason: number; note?: string }>
+    <MovementPage<{ reason: number; note?: string } & LateValues>
       kind="writeOff"
       goods={goods}
       columns={[{ title: t("extent"), render: (item) => <PackExtent item={item} onPart={part.mutate} /> }]}
       fields={fields}
-      sendCounted={({ reason, note }, location, lines) =>
+      sendCounted={({ reason, note, ...late }, location, lines) =>
         api.POST("/v1/stock/write-off", {
+          params: { query: lateQuery(late) },
           body: { location, lines, reason: [reasonText(reason), note?.trim()].filter(Boolean).join(": ") },
         })
       }

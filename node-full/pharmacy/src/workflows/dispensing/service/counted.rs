@@ -181,6 +181,7 @@ pub(super) fn reverse(
     records: &PatientRecordStore,
     (call, site): (MemberRequest<'_>, SiteId),
     (id, code, location): (&Digest, &str, Option<&str>),
+    late: Option<&late::LateEntry>,
     reversal: impl FnOnce(&Dispensing, PackContents) -> Result<Reversal, Problem>,
 ) -> Result<Option<DispensingRecord>, Problem> {
     let member = call.caller.member;
@@ -212,7 +213,7 @@ pub(super) fn reverse(
     let reversal = reversal(&dispensing, own::batch_contents(&view, &index, &batch.key(member))?)?;
     let (call, site) = (actor::ensure_request_id(call)?, chosen_site(node, member, location, site)?);
     RequestActor::save(node.db(), &call, !matches!(reversal, Reversal::Mistake))?;
-    let dispensing = bulk::reversal::reverse(node, booking(&call), id, site, reversal)?;
+    let dispensing = bulk::reversal::reverse(node, booking(&call), id, site, reversal, late)?;
     update_record(node, records, &dispensing)?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     Ok(Some(response(node, records, &dispensing, None)?))

@@ -8,19 +8,16 @@ use crate::{
     domain::{
         medicines::service::own,
         pack_history::{HistoryReader, LOOSE_RETURNS},
-        restrictions::{
-            stock_holds::{StoredHold, box_name},
-            types::HoldReason,
-        },
         stock::counted::{
             service::{
-                batch::{Amount, signed},
-                dispensing::{self as journal, Reversal},
+                batch::Amount,
+                dispensing::Reversal,
                 location,
                 writer::{self, JournalWriter},
             },
             types::EntryKind,
         },
+        stock::late::LateEntry,
     },
     workflows::dispensing::types::{DispensingRecord, PatientReturn},
 };
@@ -47,6 +44,17 @@ pub fn book(
     call: MemberRequest<'_>,
     request: &PatientReturn,
 ) -> Result<DispensingRecord, Problem> {
+    book_as_of(node, records, call, request, None)
+}
+
+/// Like [`book`], for a request that may be a late entry.
+pub fn book_as_of(
+    node: &Node,
+    records: &PatientRecordStore,
+    call: MemberRequest<'_>,
+    request: &PatientReturn,
+    late: Option<&LateEntry>,
+) -> Result<DispensingRecord, Problem> {
     let id = witnessed::parse_id(&request.dispensing)?;
     witnessed::check_return(node, call.caller.member, id, request)?;
     witnessed::require_countersigner(node, call.caller.member, (&id, &request.code), request.quantity.is_none())?;
@@ -54,7 +62,7 @@ pub fn book(
     let reversal =
         |_: &_, contents| Ok(Reversal::OnHold(request.quantity.map(|it| Amount::requested(it, contents)).transpose()?));
     let named = (&id, request.code.as_str(), request.location.as_deref());
-    if let Some(done) = counted::reverse(node, records, (call, location::store(node)), named, reversal)? {
+    if let Some(done) = counted::reverse(node, records, (call, location::store(node)), named, late, reversal)? {
         return Ok(done);
     }
     let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
@@ -62,7 +70,7 @@ pub fn book(
     RequestActor::save(node.db(), &call, true)?;
     writer::commit(node, counted::booking(&call), EntryKind::PatientReturn, |journal| {
         location::require_known(node, journal.tx, call.caller.member, site)?;
-        append(journal, (&pack, &id), site, request)
+        append(journal, (&pack, &id), site, request, late)
     })?;
     let done = completed(node, records, &pack, &id)?;
     // Omit the record ID, because quality assurance staff can book a return but must not see the patient's record.
@@ -89,6 +97,7 @@ fn append(
     (pack, id): (&PackId, &Digest),
     site: SiteId,
     request: &PatientReturn,
+    late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     let (index, member) = (journal.index, journal.booking.member);
     let history = HistoryReader::new(&index).read(pack)?;
@@ -112,14 +121,8 @@ fn append(
     // A pack that was registered as one unit comes back whole.
     let factor = if dispensing.full == 1 { journal.stock(&batch, site)?.contents.size() } else { 1 };
     let units = u64::from(amount) * factor;
-    journal.append(EntryKind::PatientReturn, &batch, site, signed(units), journal::details(id))?;
+    journal.append_patient_return((&batch, site), (id, Some(pack)), units, late)?;
     journal.reopen_mixes(&batch, site, dispensing.head.time.0)?;
-    journal.hold(
-        &batch,
-        site,
-        units,
-        StoredHold { returned_box: Some(box_name(pack)), ..journal.new_hold(HoldReason::PatientReturn)? },
-    )?;
     LOOSE_RETURNS.insert(journal.tx, &key, &(earlier + amount, journal.booking.request))?;
     Ok(RECORDS_DUE.insert(journal.tx, &(member, pack.clone(), *id, earlier + amount), &())?)
 }

@@ -80,7 +80,9 @@ pub async fn undo(
         })
     };
     let named = (&dispensing, request.code.as_str(), request.location.as_deref());
-    if let Some(done) = block_in_place(|| counted::reverse(submitter.node, records, (call, site), named, reversal))? {
+    if let Some(done) =
+        block_in_place(|| counted::reverse(submitter.node, records, (call, site), named, None, reversal))?
+    {
         return Ok(done);
     }
     counted::refuse_location(request.location.as_deref())?;

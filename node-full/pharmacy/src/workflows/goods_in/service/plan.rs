@@ -25,6 +25,7 @@ use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc},
     info::ProductInfo,
     leaf::{self, Leaf, State, StateCode, UnitLocation},
+    log::LeafIndex,
     state::Path,
 };
 use medproof_ledger::{
@@ -35,7 +36,10 @@ use medproof_ledger::{
     items::ItemReference,
     node::Node,
 };
-use medproof_platform::api::{names::parameter, problem::Problem, warning::Warning};
+use medproof_platform::{
+    api::{names::parameter, problem::Problem, warning::Warning},
+    history,
+};
 use medproof_rules::{ItemId, RefusedObjectKind, Rule, body::SiteId};
 use std::{
     collections::{BTreeMap, HashSet},
@@ -94,6 +98,8 @@ impl Plan {
             delivery,
             source,
             is_counted: false,
+            is_returned: false,
+            is_blocked: false,
             plan: Self::default(),
             given: Given::default(),
             spellings: LotSpellings::default(),
@@ -175,6 +181,10 @@ pub(super) struct Planner<'a> {
     source: Source,
     /// Whether the current line has no serial.
     is_counted: bool,
+    /// Whether a customer has sent the current line back.
+    pub(super) is_returned: bool,
+    /// Whether the current line is received despite a restriction.
+    is_blocked: bool,
     pub(super) plan: Plan,
     pub(super) given: Given,
     pub(super) spellings: LotSpellings,
@@ -216,8 +226,10 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Fails with a batch's restriction, unless the line counts goods that are on the shelf already. They stay blocked.
-    pub(super) fn tolerate(&self, problem: Problem) -> Result<(), Problem> {
+    /// Fails with a batch's restriction, unless the line is a return or counts goods that are on the shelf already. They
+    /// stay blocked.
+    pub(super) fn tolerate(&mut self, problem: Problem) -> Result<(), Problem> {
+        self.is_blocked = true;
         let is_tolerated = match problem.known() {
             Some(Code::Rule(Rule::Expired)) => matches!(self.source, Source::Opening | Source::Late),
             Some(Code::Rule(Rule::State(..)) | Code::NodeNoticeRecalled | Code::NodeStockSimilarLot) => {
@@ -225,7 +237,11 @@ impl Planner<'_> {
             }
             _ => false,
         };
-        if self.is_counted && is_tolerated { Ok(()) } else { Err(problem) }
+        if (self.is_counted && is_tolerated) || (self.is_returned && !problem.is_server_error()) {
+            Ok(())
+        } else {
+            Err(problem)
+        }
     }
 
     pub(super) const fn usability(&self) -> Usability<'_> {
@@ -234,6 +250,8 @@ impl Planner<'_> {
 
     fn line(&mut self, line: &DeliveryLine, parsed: Result<ParsedLine, Problem>) -> PlannedLine {
         self.is_counted = matches!(&parsed, Ok(ParsedLine::Goods(goods)) if goods.serial.is_none());
+        self.is_returned = false;
+        self.is_blocked = false;
         let mut planned = PlannedLine {
             goods: None,
             medicine: None,
@@ -257,6 +275,10 @@ impl Planner<'_> {
                 ParsedLine::Goods(goods) => self.goods(goods, line, &mut planned),
             }
         });
+        if self.is_returned && self.is_blocked {
+            planned.site = location::store(self.node);
+            planned.warning = Some(Warning::BlockedReturn);
+        }
         planned
     }
 
@@ -384,7 +406,7 @@ impl Planner<'_> {
 
     /// Checks that an item on the ledger is on its way to the member, or already there.
     fn arrival(
-        &self,
+        &mut self,
         path: &Path,
         holder: MemberId,
         (status, state): (StockStatus, StateCode),
@@ -406,6 +428,7 @@ impl Planner<'_> {
             }
             above = self.index.packed_in(&path)?;
         }
+        self.is_returned = history::is_returned(&self.index, path, LeafIndex(u64::MAX))?;
         Ok(if status == StockStatus::InTransit { ReceiptAction::Receive } else { ReceiptAction::InStock })
     }
 

@@ -38,7 +38,11 @@ impl Planner<'_> {
             self.recalls.serials.insert(pack.product.clone(), serials);
         }
         if let Some(found) = self.recalls.serials.get(&pack.product).and_then(|serials| serials.find(&pack.serial)) {
-            return Err(found.problem());
+            let problem = found.problem();
+            if !self.is_returned {
+                return Err(problem);
+            }
+            self.tolerate(problem)?;
         }
         let in_delivery = self.plan.own.boxes.get(&pack).cloned();
         let Some(known) = in_delivery.or(boxes::batch(&self.index, self.member, &pack)?) else { return Ok(()) };

@@ -15,8 +15,9 @@ use crate::{
                     batch::{Batch, signed},
                     corrections::{Correction, Moment, RECOUNTS, Unexplained, note_count},
                     restatement::RESTATEMENTS,
+                    surplus::restored_units,
                 },
-                types::EntryKind,
+                types::{EntryKind, JournalEntry},
             },
             inventory::{
                 service::{
@@ -218,6 +219,9 @@ fn counts(
     let site = journal_site(node, ward).map(|site| site.0);
     for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
         let entry = entry?;
+        if Some(entry.site) == site && entry.kind == EntryKind::Receipt {
+            reopen_surpluses(&mut counts, &entry, Moment::of_entry(&node.view(), id.member, entry.number)?)?;
+        }
         if Some(entry.site) == site
             && let Some((count, contents, open)) =
                 counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
@@ -243,7 +247,24 @@ fn counts(
             count.booked = count.booked.saturating_add_signed(change);
         }
     }
+    for ((product, lot), (count, ..)) in &mut counts {
+        let Some((found, site)) = count.found.zip(journal_site(node, ward)) else { continue };
+        let line = ((id.member, product.clone(), lot.clone()), site);
+        let restored = restored_units(&node.view(), &line, (count.journal_position, count.time_ms))?;
+        count.booked += restored.min(found.saturating_sub(count.booked));
+    }
     Ok(counts)
+}
+
+/// Asks again for each count whose surplus may be the goods of a late receipt of another batch.
+fn reopen_surpluses(counts: &mut Counts, receipt: &JournalEntry, arrival: Moment) -> Result<(), Problem> {
+    let batch = (names::product(&receipt.product)?, names::lot(&receipt.lot)?);
+    for (_, (count, ..)) in counts.iter_mut().filter(|((product, lot), _)| *product == batch.0 && *lot != batch.1) {
+        if receipt.number > count.journal_position && arrival.precedes(count.journal_position, count.time_ms) {
+            count.found = count.found.filter(|found| *found <= count.booked);
+        }
+    }
+    Ok(())
 }
 
 fn of_batches(

@@ -125,20 +125,9 @@ pub(crate) fn append_receipt(
         }
         note.map(|note| noted(member, note, batch, line.site).require_new(journal.tx, &journal.index)).transpose()?;
         batches.push((batch.clone(), line.site));
-        let number = match arrival {
-            Arrival::Late(late) => journal.book_late(late, |journal, first| {
-                let number = journal.correct_quantity(
-                    EntryKind::Receipt,
-                    (batch, line.site),
-                    (first, late.time_ms),
-                    (units, true),
-                    details.clone(),
-                )?;
-                journal.mix_if_counted((batch, line.site), first).map(|()| number)
-            }),
-            _ => journal.append(EntryKind::Receipt, batch, line.site, units, details.clone()),
-        };
-        journal.note_receipt(batch, number?)
+        let late = if let Arrival::Late(late) = arrival { Some(late) } else { None };
+        let number = journal.append_as_of(late, EntryKind::Receipt, (batch, line.site), units, details.clone())?;
+        journal.note_receipt(batch, number)
     })?;
     // Mark them last: one delivery may have a batch in several lines.
     Ok(batches
@@ -163,8 +152,19 @@ pub fn check_receipt(node: &Node, member: MemberId, line: &StockLine) -> Result<
 /// Moves each line from its location to `to`. Stock that must not be used can move only to the store, and its holds
 /// move with it.
 pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Line]) -> Booked {
+    transfer_as_of(node, booking, to, lines, None)
+}
+
+/// Like [`transfer`], for a move that may be a late entry.
+pub(super) fn transfer_as_of(
+    node: &Node,
+    booking: Booking<'_>,
+    to: SiteId,
+    lines: &[impl Line],
+    late: Option<&LateEntry>,
+) -> Booked {
     let move_line = |journal: &mut JournalWriter<'_>, batch: &Batch, line: &BookedLine| {
-        let units = journal.stock(batch, line.site)?.taken(line.amount)?;
+        let units = leaving(journal.stock(batch, line.site)?, line, late)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
         }
@@ -178,19 +178,29 @@ pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Lin
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
-        let departure = journal.append(EntryKind::Move, batch, line.site, -units, other(to))?;
-        let arrival = journal.append(EntryKind::Move, batch, to, units, other(line.site))?;
+        let departure = journal.append_as_of(late, EntryKind::Move, (batch, line.site), -units, other(to))?;
+        let arrival = journal.append_as_of(late, EntryKind::Move, (batch, to), units, other(line.site))?;
         [departure, arrival].into_iter().try_for_each(|number| journal.note_returned(&holds, number))?;
         journal.carry_recount(batch, [line.site, to])?;
-        journal.carry_holds(batch, to, holds)
+        journal.carry_holds(batch, to, holds)?;
+        journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
     };
     writer::commit(node, booking, EntryKind::Move, |journal| append_lines(journal, lines, move_line))
 }
 
 /// Writes off each line, whatever the state of its batch.
 pub fn write_off(node: &Node, booking: Booking<'_>, reason: &str, lines: &[impl Line]) -> Booked {
-    let details = with_reason(reason)?;
-    writer::commit(node, booking, EntryKind::WriteOff, |journal| remove(journal, EntryKind::WriteOff, &details, lines))
+    writer::commit(node, booking, EntryKind::WriteOff, |journal| append_write_off(journal, reason, lines, None))
+}
+
+/// Like [`write_off`], as a part of a larger transaction.
+pub(super) fn append_write_off(
+    journal: &mut JournalWriter<'_>,
+    reason: &str,
+    lines: &[impl Line],
+    late: Option<&LateEntry>,
+) -> Result<(), Problem> {
+    remove(journal, EntryKind::WriteOff, &with_reason(reason)?, lines, late)
 }
 
 /// Returns each line to the supplier, whatever the state of its batch.
@@ -201,7 +211,9 @@ pub fn return_to_supplier(
     reason: Option<&str>,
     lines: &[StockLine],
 ) -> Booked {
-    writer::commit(node, booking, EntryKind::SupplierReturn, |journal| append_return(journal, delivery, reason, lines))
+    writer::commit(node, booking, EntryKind::SupplierReturn, |journal| {
+        append_return(journal, delivery, reason, lines, None)
+    })
 }
 
 /// Like [`return_to_supplier`], as a part of a larger transaction.
@@ -210,9 +222,10 @@ pub(super) fn append_return(
     delivery: &Delivery,
     reason: Option<&str>,
     lines: &[impl Line],
+    late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     let details = EntryDetails { reason: text("reason", reason)?, ..delivery.details()? };
-    remove(journal, EntryKind::SupplierReturn, &details, lines)
+    remove(journal, EntryKind::SupplierReturn, &details, lines, late)
 }
 
 /// Corrects balances by whole packs, whatever the state of their batches.
@@ -246,7 +259,8 @@ fn adjust_with(
         journal.pass_holds((&batch, line.site), stock.units.saturating_add_signed(change))?;
         journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
         // A surplus lay among the other units, so it shares a hold on all of them.
-        journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)
+        journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)?;
+        journal.hold_found(&batch.product)
     };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
         let mut changes = adjustments.iter().enumerate().filter(|(_, line)| line.change != 0);
@@ -286,17 +300,23 @@ fn receivable(node: &Node, stock: LineStock, member: MemberId, line: &BookedLine
     Ok(units)
 }
 
+/// Returns the base units that a line takes. Today's opened pack says nothing about a late entry.
+fn leaving(stock: LineStock, line: &BookedLine, late: Option<&LateEntry>) -> Result<i64, Problem> {
+    if late.is_some() { line.amount.units(stock.contents) } else { stock.taken(line.amount) }
+}
+
 fn remove(
     journal: &mut JournalWriter<'_>,
     kind: EntryKind,
     details: &EntryDetails,
     lines: &[impl Line],
+    late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     append_lines(journal, lines, |journal, batch, line| {
-        let units = journal.stock(batch, line.site)?.taken(line.amount)?;
+        let units = leaving(journal.stock(batch, line.site)?, line, late)?;
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
-        let number = journal.append(kind, batch, line.site, -units, details.clone())?;
+        let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
         journal.note_returned(&holds, number)
     })
 }

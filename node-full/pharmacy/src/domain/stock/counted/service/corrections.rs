@@ -53,7 +53,7 @@ impl Correction {
 #[derive(Clone, Copy)]
 pub(crate) struct Moment {
     number: u64,
-    late_ms: Option<u64>,
+    pub(super) late_ms: Option<u64>,
 }
 
 impl Moment {
@@ -170,34 +170,6 @@ impl JournalWriter<'_> {
         Ok(correction.change)
     }
 
-    /// Changes the units of the receipt or removal `original`, which happened at `since_ms`. Returns the new entry's number.
-    pub(crate) fn correct_quantity(
-        &mut self,
-        kind: EntryKind,
-        (batch, site): (&Batch, SiteId),
-        (original, since_ms): (u64, u64),
-        (change, is_amendment): (i64, bool),
-        details: EntryDetails,
-    ) -> Result<u64, Problem> {
-        let shortfalls = super::dispensing::take_shortfalls(self, (batch, site), original, change)?;
-        let covered: i64 = shortfalls.iter().map(|(units, _)| units).sum();
-        let correction = Correction { original, change: change - covered, is_amendment };
-        let mut number = 0;
-        let added = self.correct((batch, site), correction, |journal| {
-            journal.limit_holds(batch, site, journal.stock(batch, site)?.units.saturating_add_signed(change))?;
-            number = journal.append(kind, batch, site, change, details)?;
-            for (units, details) in shortfalls {
-                journal.append(EntryKind::Adjustment, batch, site, -units, details)?;
-            }
-            Ok(())
-        })?;
-        self.extend_holds(batch, site, added.max(0).unsigned_abs(), since_ms)?;
-        if change < 0 {
-            self.note_reduction(batch, number)?;
-        }
-        Ok(number)
-    }
-
     /// Finds the first approved count that saw the entry `number`.
     pub(crate) fn count_after(&self, batch: &Batch, site: SiteId, number: u64) -> NodeResult<Option<CountKey>> {
         let member = self.booking.member;
@@ -257,6 +229,21 @@ impl JournalWriter<'_> {
             COUNTS.insert(self.tx, &key, &count)?;
         }
         Ok(())
+    }
+
+    /// Takes `surplus` out of the first count after the entry `original`. That count has seen `right` too, with `loss`.
+    pub(super) fn share_count(
+        &self,
+        [counted, right]: [&Batch; 2],
+        (site, original): (SiteId, u64),
+        [surplus, loss]: [i64; 2],
+    ) -> Result<(), Problem> {
+        let Some(key) = self.count_after(counted, site, original)? else { return Ok(()) };
+        let (.., time_ms) = COUNTS.require(self.tx, &key)?;
+        self.take_differences(counted, site, &mut Correction { original, change: surplus, is_amendment: true })?;
+        let count = Unexplained { difference: -loss, ..Unexplained::default() };
+        let size = self.stock(right, site)?.contents.size();
+        Ok(COUNTS.insert(self.tx, &(right.key(self.booking.member), site, key.2), &(count, size, time_ms))?)
     }
 
     /// Returns the unexplained difference of the first count after the entry `original`, if there was one.

@@ -11,7 +11,7 @@ use super::{
 use crate::domain::{
     medicines::service::{changes, own::BatchKey},
     restrictions::mixed::{self, MIXES},
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::counted::types::JournalEntry,
 };
 use medproof_basics::{
     db::{Table, Transaction},
@@ -48,14 +48,17 @@ impl JournalWriter<'_> {
     }
 
     /// Puts the held units that `wrong` loses by going down to `remaining` on hold in the batches that it was mixed with.
+    /// The rest is missing.
     pub(super) fn pass_holds(&self, (wrong, site): (&Batch, SiteId), remaining: u64) -> Result<(), Problem> {
         let stock = self.stock(wrong, site)?;
         let lost = stock.held.min(stock.units).saturating_sub(remaining);
         for (hold, held) in self.holds_at(wrong, site)?.into_iter().filter(|_| lost > 0) {
             let lots = mixed::others(&self.index, self.booking.member, (&wrong.product, &wrong.lot), hold.time_ms)?;
+            let mut passed = 0;
             for other in lots.iter().filter_map(|lot| Batch::find(&self.index, &wrong.product, lot).ok()) {
-                self.copy_hold((&other, site), &hold, held.min(lost))?;
+                passed += self.copy_hold((&other, site), &hold, held.min(lost))?;
             }
+            self.note_missing(wrong, hold, held.saturating_sub(remaining + passed))?;
         }
         Ok(())
     }
@@ -76,12 +79,7 @@ impl JournalWriter<'_> {
             return Ok(());
         }
         let shift = signed(units.saturating_sub(self.stock(right, site)?.units).min(self.stock(wrong, site)?.free()));
-        let details = EntryDetails { reason: Some(reason.to_owned()), ..EntryDetails::default() };
-        for (batch, change) in [(wrong, -shift), (right, shift)].into_iter().filter(|_| shift > 0) {
-            let number = self.append(EntryKind::Adjustment, batch, site, change, details.clone())?;
-            self.mark(number, original, (false, reason))?;
-        }
-        Ok(())
+        self.shift([wrong, right], site, (original, shift), reason)
     }
 
     /// Asks for a count where goods go whose batch is uncertain.

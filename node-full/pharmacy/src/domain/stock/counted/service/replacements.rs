@@ -3,10 +3,11 @@
 //! That corrects a batch number too, so the other batch's patients may have got the new one.
 
 use super::{
-    batch::Batch,
+    batch::{Batch, signed},
     corrections::{Correction, Moment},
     delivery_note::{IMPORT_NOTE, fold},
-    journal::{self, BATCH_ENTRIES},
+    dispensing::SHORTFALL_REASON,
+    journal,
     restatement::RESTATEMENTS,
     scan,
     writer::JournalWriter,
@@ -27,8 +28,7 @@ impl JournalWriter<'_> {
         REDUCTIONS.insert(self.tx, &(member, batch.product.clone(), number), &())?;
         let reduction = journal::entry(self.tx, member, number)?;
         for other in scan::in_stock(&self.index, member, &batch.product, None)? {
-            for key in BATCH_ENTRIES.under(self.tx, &other.key(member)).descending().keys() {
-                let Some(entry) = self.if_recent(key?.3)? else { break };
+            for entry in self.booked_since(&other, self.now.0.saturating_sub(MAX_GAP_MS))? {
                 let is_receipt = entry.kind == EntryKind::Receipt && entry.details.serial.is_none();
                 if is_receipt
                     && !entry.corrects_receipt()
@@ -53,17 +53,63 @@ impl JournalWriter<'_> {
         Ok(())
     }
 
-    /// Looks for the goods of the late receipt `number` in the surplus of another batch, if no count has seen their own.
-    pub(super) fn mix_if_counted(&self, (batch, site): (&Batch, SiteId), number: u64) -> Result<(), Problem> {
-        if self.count_after(batch, site, number)?.is_some() {
+    /// Looks for the goods of the late receipt `number` in the surplus or shortfall of another batch, unless a count
+    /// found them as their own.
+    pub(super) fn mix_if_counted(
+        &mut self,
+        line @ (batch, site): (&Batch, SiteId),
+        number: u64,
+    ) -> Result<(), Problem> {
+        let units = self.net_units(line, number, Some(EntryKind::Receipt))?;
+        let own = self.difference_after(line, number)?;
+        if units == 0 || own >= Some(0) {
             return Ok(());
         }
-        for other in scan::in_stock(&self.index, self.booking.member, &batch.product, None)? {
-            if self.difference_after((&other, site), number)? > Some(0) {
+        let mut surpluses = Vec::new();
+        let member = self.booking.member;
+        let arrival_ms = Moment::time_of(self.tx, member, &journal::entry(self.tx, member, number)?)?;
+        for other in self.counted_batches(&batch.product)? {
+            let surplus = self.difference_after((&other, site), number)?.unwrap_or(0);
+            if !other.lot.is_same(&batch.lot) && (surplus > 0 || self.has_shortfall((&other, site), arrival_ms)?) {
                 self.mix([&other, batch], number, &self.entries_since(&other, number)?)?;
             }
+            surpluses.extend(own.is_none().then_some((other, surplus)));
+        }
+        // A small surplus more likely has another cause, and the count left the delivery out.
+        match surpluses.into_iter().filter(|(_, it)| 2 * it > units).min_by_key(|(_, it)| it.abs_diff(units)) {
+            Some((other, surplus)) => self.take_surplus([&other, batch], (site, number), surplus.min(units)),
+            None => Ok(()),
+        }
+    }
+
+    /// Takes back the surplus of `counted` that was the receipt `number`, so that the total stays as it was counted.
+    fn take_surplus(
+        &mut self,
+        batches @ [counted, right]: [&Batch; 2],
+        (site, number): (SiteId, u64),
+        surplus: i64,
+    ) -> Result<(), Problem> {
+        let receipt = journal::entry(self.tx, self.booking.member, number)?;
+        let reason = format!("{} → {}", counted.lot.as_str(), right.lot.as_str());
+        let loss = (self.net_units((right, site), number, None)? - surplus).max(0);
+        self.share_count(batches, (site, number), [surplus, loss])?;
+        let before = self.stock(counted, site)?.units;
+        self.pass_holds((counted, site), before.saturating_add_signed(-surplus))?;
+        let gone = (surplus - signed(before)).min(signed(self.stock(right, site)?.units));
+        self.shift([right, counted], site, (&receipt, gone), &reason)?;
+        for (batch, units) in [(counted, surplus), (right, loss)] {
+            let units = units.min(signed(self.stock(batch, site)?.units));
+            self.adjust_for((batch, site), (&receipt, -units), &reason)?;
         }
         Ok(())
+    }
+
+    /// Returns true if a location has dispensed more of a batch than its books had, since `since_ms`.
+    fn has_shortfall(&self, (batch, site): (&Batch, SiteId), since_ms: u64) -> Result<bool, Problem> {
+        let entries = self.booked_since(batch, since_ms)?.into_iter();
+        let shortfalls =
+            entries.filter(|it| it.site == site.0 && it.details.reason.as_deref() == Some(SHORTFALL_REASON));
+        Ok(shortfalls.filter_map(|it| it.units).map(|it| it.change).sum::<i64>() > 0)
     }
 
     fn entries_since(&self, batch: &Batch, receipt: u64) -> Result<Vec<JournalEntry>, Problem> {

@@ -12,6 +12,7 @@ use crate::domain::{
     controlled,
     restrictions::stock_holds,
     stock::counted::types::{EntryKind, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
+    stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
 use medproof_core::identity::ProductCode;
@@ -20,26 +21,58 @@ use medproof_platform::api::{invalid, problem::Problem};
 
 /// Books a move.
 pub fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest<RequestLine>) -> Booked {
+    transfer_as_of(node, origin, request, None)
+}
+
+/// Like [`transfer`], for a request that may be a late entry.
+pub fn transfer_as_of(
+    node: &Node,
+    origin: Booking<'_>,
+    request: &StockMoveRequest<RequestLine>,
+    late: Option<&LateEntry>,
+) -> Booked {
     let lines = resolve(node, origin, request.from.as_deref(), &request.lines)?;
-    booking::transfer(node, origin, location(node, origin.member, request.to.as_deref())?, &lines)
+    booking::transfer_as_of(node, origin, location(node, origin.member, request.to.as_deref())?, &lines, late)
 }
 
 /// Books a write-off.
 pub fn write_off(node: &Node, origin: Booking<'_>, request: &StockWriteOffRequest<RequestLine>) -> Booked {
+    write_off_as_of(node, origin, request, None)
+}
+
+/// Like [`write_off`], for a request that may be a late entry.
+pub fn write_off_as_of(
+    node: &Node,
+    origin: Booking<'_>,
+    request: &StockWriteOffRequest<RequestLine>,
+    late: Option<&LateEntry>,
+) -> Booked {
     let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
     require_countersigner(node, origin, &lines)?;
-    booking::write_off(node, origin, &request.reason, &lines)
+    writer::commit(node, origin, EntryKind::WriteOff, |journal| {
+        booking::append_write_off(journal, &request.reason, &lines, late)
+    })
 }
 
 /// Books a return to the supplier. The goods are outstanding on their order again.
 pub fn return_to_supplier(node: &Node, origin: Booking<'_>, request: &StockDeliveryRequest<RequestLine>) -> Booked {
+    return_as_of(node, origin, request, None)
+}
+
+/// Like [`return_to_supplier`], for a request that may be a late entry.
+pub fn return_as_of(
+    node: &Node,
+    origin: Booking<'_>,
+    request: &StockDeliveryRequest<RequestLine>,
+    late: Option<&LateEntry>,
+) -> Booked {
     let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
     require_countersigner(node, origin, &lines)?;
     let delivery = delivery(request).checked()?;
     let goods = ordered_goods(&lines)?;
     let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
     let entries = writer::commit(node, origin, EntryKind::SupplierReturn, |journal| {
-        booking::append_return(journal, &delivery, request.reason.as_deref(), &lines)?;
+        booking::append_return(journal, &delivery, request.reason.as_deref(), &lines, late)?;
         purchase.as_ref().map_or(Ok(()), |purchase| {
             purchase.check_return(journal.tx, &goods)?;
             require_ordered(journal, purchase, &lines)?;

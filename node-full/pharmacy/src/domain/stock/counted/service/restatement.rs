@@ -143,6 +143,44 @@ impl JournalWriter<'_> {
         Ok(RESTATEMENTS.insert(self.tx, &(self.booking.member, number), &(false, reason.to_owned()))?)
     }
 
+    /// Appends an adjustment that the corrected batch of `original` needs. Returns its number, unless `change` is zero.
+    pub(super) fn adjust_for(
+        &mut self,
+        (batch, site): (&Batch, SiteId),
+        (original, change): (&JournalEntry, i64),
+        reason: &str,
+    ) -> Result<Option<u64>, Problem> {
+        if change == 0 {
+            return Ok(None);
+        }
+        let details = EntryDetails { reason: Some(reason.to_owned()), ..EntryDetails::default() };
+        let number = self.append(EntryKind::Adjustment, batch, site, change, details)?;
+        self.mark(number, original, (false, reason)).map(|()| Some(number))
+    }
+
+    /// Moves `units` between two batches that were taken for each other. That is neither a loss nor a surplus.
+    pub(super) fn shift(
+        &mut self,
+        [from, to]: [&Batch; 2],
+        site: SiteId,
+        (original, units): (&JournalEntry, i64),
+        reason: &str,
+    ) -> Result<(), Problem> {
+        self.half_shift((from, site), (original, -units.max(0)), reason)?;
+        self.half_shift((to, site), (original, units.max(0)), reason)
+    }
+
+    /// Books one batch's side of a [`Self::shift`].
+    pub(super) fn half_shift(
+        &mut self,
+        line: (&Batch, SiteId),
+        change: (&JournalEntry, i64),
+        reason: &str,
+    ) -> Result<(), Problem> {
+        let Some(number) = self.adjust_for(line, change, reason)? else { return Ok(()) };
+        Ok(SHIFTS.insert(self.tx, &(self.booking.member, number), &())?)
+    }
+
     /// Notes that the entry `number` cancels or repeats `entry`.
     pub(super) fn mark(
         &self,
@@ -153,6 +191,9 @@ impl JournalWriter<'_> {
         let key = (self.booking.member, number);
         let original = Correction::root(self.tx, key.0, entry.number)?;
         CORRECTIONS.insert(self.tx, &key, &Correction { original, change: 0, is_amendment: true })?;
+        if SHIFTS.contains(self.tx, &(key.0, entry.number))? {
+            SHIFTS.insert(self.tx, &key, &())?;
+        }
         Ok(RESTATEMENTS.insert(self.tx, &key, &(is_cancellation, reason.to_owned()))?)
     }
 }
@@ -186,3 +227,5 @@ fn resized(units: i64, sizes: [u64; 2]) -> i64 {
 
 /// The entries of restatements: whether each cancels the newest live entry, and the reason.
 pub(crate) const RESTATEMENTS: Table<(MemberId, u64), (bool, String)> = Table::new("stock-restatement");
+/// The adjustments that only move units between two batches.
+pub(crate) const SHIFTS: Table<(MemberId, u64), ()> = Table::new("stock-shift");

@@ -1,23 +1,46 @@
-//! Lets the units that a patient has returned follow the corrected batch of their dispensing.
+//! Books the units that a patient has returned, and lets them follow the corrected batch of their dispensing.
 //!
 //! Their hold identifies them. Once it is released, they are mixed with the wrong batch's other units.
 
 use super::{
     batch::{Batch, signed},
+    corrections::Correction,
+    dispensing::details,
     journal, totals,
     writer::JournalWriter,
 };
 use crate::domain::{
-    restrictions::{mixed, stock_holds::StoredHold, types::HoldReason},
+    restrictions::{
+        mixed,
+        stock_holds::{StoredHold, box_name},
+        types::HoldReason,
+    },
     stock::counted::types::{EntryKind, JournalEntry},
+    stock::late::LateEntry,
 };
 use medproof_basics::db::Table;
-use medproof_core::identity::MemberId;
+use medproof_core::{
+    hash::Digest,
+    identity::{MemberId, PackId},
+};
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl JournalWriter<'_> {
+    /// Books units back from the dispensing `id`, and puts them on hold.
+    pub(crate) fn append_patient_return(
+        &mut self,
+        (batch, site): (&Batch, SiteId),
+        (id, pack): (&Digest, Option<&PackId>),
+        units: u64,
+        late: Option<&LateEntry>,
+    ) -> Result<(), Problem> {
+        self.append_as_of(late, EntryKind::PatientReturn, (batch, site), signed(units), details(id))?;
+        let hold = StoredHold { returned_box: pack.map(box_name), ..self.new_hold(HoldReason::PatientReturn)? };
+        self.copy_hold((batch, site), &hold, units).map(drop)
+    }
+
     /// Remembers the entry `number`, if it has moved or removed units under the hold of a return.
     pub(super) fn note_returned(&self, holds: &[(StoredHold, u64)], number: u64) -> Result<(), Problem> {
         let mut returns = holds.iter().filter(|(hold, _)| hold.reason == HoldReason::PatientReturn);
@@ -25,10 +48,14 @@ impl JournalWriter<'_> {
             .try_for_each(|(hold, units)| STEPS.insert(self.tx, &(self.booking.member, hold.time_ms, number), units))?)
     }
 
-    /// Forgets the entry `number`, because it has been reversed.
-    pub(crate) fn forget_returned(&self, number: u64) -> Result<(), Problem> {
-        let keys = STEPS.under(self.tx, &self.booking.member).keys().collect::<Result<Vec<_>, _>>()?;
-        Ok(keys.iter().filter(|key| key.2 == number).try_for_each(|key| STEPS.remove(self.tx, key))?)
+    /// Forgets the entry `root`, because it has been corrected.
+    pub(crate) fn forget_returned(&self, root: u64) -> Result<(), Problem> {
+        for key in STEPS.under(self.tx, &self.booking.member).keys().collect::<Result<Vec<_>, _>>()? {
+            if key.2 >= root && Correction::root(self.tx, key.0, key.2)? == root {
+                STEPS.remove(self.tx, &key)?;
+            }
+        }
+        Ok(())
     }
 
     /// Gives the moves, write-offs and holds of the `returned` units of the entry `dispensed` to the right batch.

@@ -8,8 +8,9 @@ use super::{
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
-    restrictions::{mixed, spoiled, stock_holds, types::HoldReason},
+    restrictions::{mixed, spoiled, types::HoldReason},
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::late::LateEntry,
 };
 use medproof_core::hash::Digest;
 use medproof_ledger::node::Node;
@@ -23,6 +24,7 @@ pub(crate) fn reverse(
     id: &Digest,
     site: Option<SiteId>,
     reversal: Reversal,
+    late: Option<&LateEntry>,
 ) -> Result<Dispensing, Problem> {
     let kind = if matches!(reversal, Reversal::Mistake) { EntryKind::Undo } else { EntryKind::PatientReturn };
     writer::commit(node, booking, kind, |writer| {
@@ -33,15 +35,8 @@ pub(crate) fn reverse(
         let contents = writer.stock(&batch, site)?.contents;
         let (units, invented) = dispensing.take_back(reversal, contents)?;
         if matches!(reversal, Reversal::OnHold(_)) {
-            writer.append(kind, &batch, site, signed(units), details(id))?;
-            let returned_box =
-                super::returned_boxes::box_of(writer.tx, booking.member, id)?.as_ref().map(stock_holds::box_name);
-            writer.hold(
-                &batch,
-                site,
-                units,
-                stock_holds::StoredHold { returned_box, ..writer.new_hold(HoldReason::PatientReturn)? },
-            )?;
+            let pack = super::returned_boxes::box_of(writer.tx, booking.member, id)?;
+            writer.append_patient_return((&batch, site), (id, pack.as_ref()), units, late)?;
             writer.reopen_mixes(&batch, site, Moment::time_of(writer.tx, booking.member, &entry)?)?;
         } else {
             let restocked = Restocked { batch: &batch, site, original: &entry, units, invented };

@@ -2,8 +2,9 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::COUNT_EXPLAINED,
+    corrections::{COUNT_EXPLAINED, Correction},
     returned_boxes, scan,
+    scanned_boxes::BOX_ENTRIES,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -11,10 +12,13 @@ use crate::domain::{
     pack_history::{HistoryReader, LOOSE_RETURNS},
     stock::counted::types::{EntryDetails, EntryKind},
 };
-use medproof_basics::{db::Table, struct_codec};
+use medproof_basics::{
+    db::{Readable, Table},
+    struct_codec,
+};
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::node::Node;
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::{Rule, body::SiteId};
 use std::num::NonZeroU16;
 
@@ -60,7 +64,9 @@ impl JournalWriter<'_> {
 pub(crate) fn explain(node: &Node, booking: Booking<'_>, pack: &PackId) -> Result<(), Problem> {
     let key = (booking.member, pack.clone());
     if !SURPLUSES.contains(&node.view(), &key)? {
-        return Ok(());
+        let Some(number) = BOX_ENTRIES.get(&node.view(), &key)? else { return Ok(()) };
+        return writer::commit(node, booking, EntryKind::Adjustment, |journal| explain_box(journal, pack, number))
+            .map(drop);
     }
     let booked = writer::commit(node, booking, EntryKind::Adjustment, |journal| {
         let Surplus { line: ((_, product, lot), site), units, dispensings, undone } =
@@ -83,6 +89,43 @@ pub(crate) fn explain(node: &Node, booking: Booking<'_>, pack: &PackId) -> Resul
         Ok(SURPLUSES.insert(journal.tx, &key, &rest)?)
     });
     booked.map(drop)
+}
+
+/// Like [`explain`], for a box that left the counted stock by the entry `number`, and was then counted with its batch.
+fn explain_box(journal: &mut JournalWriter<'_>, pack: &PackId, number: u64) -> Result<(), Problem> {
+    let member = journal.booking.member;
+    let entry = super::journal::entry(journal.tx, member, number)?;
+    let batch = Batch::find(&journal.index, &names::product(&entry.product)?, &names::lot(&entry.lot)?)?;
+    let site = SiteId(entry.site);
+    let original = Correction::root(journal.tx, member, number)?;
+    let key = (batch.key(member), site, original);
+    let units = undone_units(journal, pack, 1)?;
+    if units == 0 || RESTORED_BOXES.contains(journal.tx, &key)? {
+        return Ok(());
+    }
+    let difference = journal.difference_after((&batch, site), original)?;
+    RESTORED_BOXES.insert(journal.tx, &key, &(journal.now.0, if difference.is_some() { 0 } else { units }))?;
+    let Some(surplus @ 1..) = difference else { return Ok(()) };
+    let stock = journal.stock(&batch, site)?;
+    let change = surplus.min(signed(units.min(stock.free())));
+    if change != surplus || change != signed(units) {
+        journal.request_recount(&batch, site)?;
+    }
+    journal.correct((&batch, site), Correction { original, change, is_amendment: true }, |_| Ok(())).map(drop)
+}
+
+/// Sums the units in boxes that had left a line at an open count, and whose dispensing has been undone since.
+pub(crate) fn restored_units(
+    rows: &impl Readable,
+    line: &(BatchKey, SiteId),
+    (position, time_ms): (u64, u64),
+) -> Result<u64, Problem> {
+    let mut sum = 0;
+    for row in RESTORED_BOXES.under(rows, line) {
+        let ((.., entry), (undone_ms, units)) = row?;
+        sum += if entry <= position && undone_ms >= time_ms { units } else { 0 };
+    }
+    Ok(sum)
 }
 
 /// Sums the units that went back into a pack from its first `count` dispensings.
@@ -111,3 +154,5 @@ struct Surplus {
 struct_codec!(Surplus { line, units, dispensings, undone });
 
 const SURPLUSES: Table<(MemberId, PackId), Surplus> = Table::new("pack-surplus");
+/// The time of the undo and the units that no count has explained, by the entry that took the box from its line.
+const RESTORED_BOXES: Table<(BatchKey, SiteId, u64), (u64, u64)> = Table::new("stock-restored-box");

@@ -6,7 +6,7 @@ use super::{
     journal::{BALANCES, BATCH_ENTRIES, ENTRIES, HEADS, Head, OPENED, RECEIVED, REQUESTS},
 };
 use crate::domain::{
-    medicines::service::own,
+    medicines::service::{links, own},
     stock::counted::types::{EntryDetails, EntryKind, EntryUnits, JournalEntry},
 };
 use medproof_basics::{
@@ -15,7 +15,11 @@ use medproof_basics::{
     error::NodeError,
     keyring::to_hex,
 };
-use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
+use medproof_core::{
+    hash::Digest,
+    header::UnixMillis,
+    identity::{MemberId, ProductCode},
+};
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::{
     api::{names::product_text, problem::Problem},
@@ -113,6 +117,28 @@ impl JournalWriter<'_> {
     /// Returns the stock at a location, including the entries appended so far.
     pub(crate) fn stock(&self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
         Ok(batch.stock(self.tx, &self.index, self.booking.member, site)?)
+    }
+
+    /// Lists the batches of a medicine that have entries, also those that are used up.
+    pub(super) fn counted_batches(&self, product: &ProductCode) -> Result<Vec<Batch>, Problem> {
+        let member = self.booking.member;
+        let mut batches = Vec::new();
+        for code in links::products(&self.index, member, product)? {
+            let entries = || BATCH_ENTRIES.under(self.tx, &(member, code.clone()));
+            let mut next = entries().first()?;
+            while let Some(((_, _, lot, _), ())) = next {
+                batches.push(Batch::find(&self.index, &code, &lot)?);
+                next = entries().from(&(member, code.clone(), lot, u64::MAX)).first()?;
+            }
+        }
+        Ok(batches)
+    }
+
+    /// Lists the entries of a batch that were booked from `since_ms` on, newest first.
+    pub(super) fn booked_since(&self, batch: &Batch, since_ms: u64) -> Result<Vec<JournalEntry>, NodeError> {
+        let keys = BATCH_ENTRIES.under(self.tx, &batch.key(self.booking.member)).descending().keys();
+        let entries = keys.map(|key| journal::entry(self.tx, self.booking.member, key?.3));
+        entries.take_while(|entry| entry.as_ref().map_or(true, |it| it.time_ms >= since_ms)).collect()
     }
 
     /// Returns the number of the newest entry.

@@ -172,20 +172,21 @@ impl WrongBatch<'_> {
         let before = journal.stock(self.wrong, site)?;
         let taken = if is_counted || lost > 0 { 0 } else { units.min(signed(before.units)) };
         let moved = if is_counted { 0 } else { taken + lost };
-        let mut removals = take_shortfalls(journal, (self.right, site), original, moved)?;
+        let shortfalls = take_shortfalls(journal, (self.right, site), original, moved)?;
         let first = journal.last_number() + 1;
         let details = EntryDetails { reason: Some(self.reason.to_owned()), ..entry.details.clone() };
-        if taken < units {
-            journal.append(EntryKind::Adjustment, self.wrong, site, units - taken, details.clone())?;
-        }
-        removals.extend((moved < units).then(|| (units - moved, details.clone())));
+        let (sorted, gone) = if is_counted { (units, 0) } else { (0, units - moved) };
+        journal.adjust_for((self.wrong, site), (entry, units - taken - gone), self.reason)?;
+        journal.half_shift((self.wrong, site), (entry, gone), self.reason)?;
         let holds = journal.holds_at(self.wrong, site)?;
         journal.limit_holds(self.wrong, site, before.units - taken.unsigned_abs())?;
         let cancellation = journal.append(EntryKind::Receipt, self.wrong, site, -units, details)?;
         let repetition = journal.append(EntryKind::Receipt, self.right, site, units, entry.details.clone())?;
-        for (units, details) in removals {
+        for (units, details) in shortfalls {
             journal.append(EntryKind::Adjustment, self.right, site, -units, details)?;
         }
+        journal.adjust_for((self.right, site), (entry, -sorted), self.reason)?;
+        journal.half_shift((self.right, site), (entry, -gone), self.reason)?;
         // Units that a count left out lay among the others, so they share a hold on all of those.
         let held =
             if before.free() == 0 { moved.unsigned_abs() } else { taken.unsigned_abs().saturating_sub(before.free()) };

@@ -92,7 +92,7 @@ impl Orders {
     }
 
     /// Returns the ID of the order that a trade step belongs to.
-    pub(super) fn id_of(&self, step: TradeId) -> Result<Option<TradeId>> {
+    pub(crate) fn id_of(&self, step: TradeId) -> Result<Option<TradeId>> {
         ORDER_OF_STEP.get(&self.rows, &step)
     }
 

@@ -25,7 +25,7 @@ use medproof_ledger::{
 };
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::{Act, number};
-use origin::OriginCheck;
+pub(crate) use origin::OriginCheck;
 
 /// Fails if `act` returns a pack to a member that neither held it nor issued its product or lot.
 pub fn check_act(index: &LedgerIndex<'_>, sender: MemberId, act: &Act) -> Result {

@@ -1,0 +1,106 @@
+//! Finds the write-offs, returns and shipments that a row of the stock card makes or reverses.
+//!
+//! A shipment under an order is a sale. Goods that come back reverse the movement with which they left.
+
+use super::{movements::position, origin::OriginReader};
+use crate::domain::{
+    money::UnitValue,
+    prices::{Position, Price},
+    stock::{
+        counted::service::{batch::signed, corrections::Correction},
+        inventory::types::balance::StockFlows,
+    },
+    trade::service::{orders, returns::OriginCheck},
+};
+use medproof_core::log::LeafIndex;
+use medproof_ledger::items;
+use medproof_platform::{api::problem::Problem, history};
+use medproof_rules::body::Act;
+use std::collections::BTreeMap;
+
+/// Goods that leave other than to a patient, or that come back.
+pub(super) struct Removal {
+    /// The movement with which they left.
+    pub(super) left_at: Position,
+    /// The change in stock, in base units.
+    pub(super) units: i64,
+    pub(super) kind: RemovalKind,
+}
+
+/// The report's column for a removal.
+#[derive(Clone, Copy)]
+pub(super) enum RemovalKind {
+    Loss,
+    Return,
+    /// A sale to a member, with the order's price of one base unit.
+    Sale(Option<UnitValue>),
+}
+
+impl OriginReader<'_> {
+    /// Takes the row's removals out of `flows`.
+    pub(super) fn take_removals(&self, flows: &mut StockFlows) -> Result<Vec<Removal>, Problem> {
+        match position(self.row) {
+            Position::Journal(number) if flows.written_off + flows.returned != 0 => {
+                let left_at = Position::Journal(Correction::root(self.books.book.rows(), self.books.member, number)?);
+                let kind = if flows.returned == 0 { RemovalKind::Loss } else { RemovalKind::Return };
+                let units = -std::mem::take(&mut flows.written_off) - std::mem::take(&mut flows.returned);
+                Ok(vec![Removal { left_at, units, kind }])
+            }
+            Position::Log(at) if flows.returned > 0 => {
+                Ok(vec![self.shipment(at, -std::mem::take(&mut flows.returned))?])
+            }
+            Position::Log(at) if flows.returned < 0 || flows.received > 0 => {
+                let mut found = Vec::new();
+                for (left_at, packs) in self.earlier_shipments(LeafIndex(at))? {
+                    let units = signed(packs * self.contents.size()).min(flows.received - flows.returned);
+                    let cancelled = units.min(-flows.returned);
+                    flows.returned += cancelled;
+                    flows.received -= units - cancelled;
+                    found.push(self.shipment(left_at, units)?);
+                }
+                Ok(found)
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    fn shipment(&self, at: u64, units: i64) -> Result<Removal, Problem> {
+        let books = self.books;
+        let mut kind = RemovalKind::Return;
+        if let Act::Ship(fields) = history::act_at(&books.book.index(), LeafIndex(at))?
+            && let Some(step) = fields.trade.filter(|_| fields.consignee != books.member)
+            && books.orders.id_of(step)?.is_some()
+        {
+            let price =
+                orders::agreed_price(&books.orders, (fields.consignee, step), &self.row.key.product, &books.currency)?;
+            let price = price.map(|it| Price::new(it, &books.currency, None));
+            kind = RemovalKind::Sale(price.and_then(|it| it.unit_value(self.contents, &books.currency)));
+        }
+        Ok(Removal { left_at: Position::Log(at), units, kind })
+    }
+
+    /// Counts the row's packs that the event `at` brings back, by the event with which the member sent them.
+    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<u64, u64>, Problem> {
+        let index = self.books.book.index();
+        let act = history::act_at(&index, at)?;
+        let mut returned = Vec::new();
+        for item in items::affected_by(&act) {
+            let is_back = match act {
+                Act::Receive(_) => history::is_returned(&index, &item.path(&index.paths()), at)?,
+                Act::Return(_) => history::arrived_with_return(&index, &item, at)?,
+                _ => matches!(act, Act::ShipCancel(_)),
+            };
+            returned.extend(is_back.then_some(item));
+        }
+        let mut origin = OriginCheck::new(&index, self.books.member, at);
+        let mut counts = BTreeMap::new();
+        for pack in history::packs_at(&index, returned, at)?.iter().filter(|it| it.product == self.row.key.product) {
+            if index.lot_of(pack)?.is_some_and(|it| it.lot == self.row.key.lot)
+                && let Some(left_at) = origin.last_sending(pack)?
+            {
+                *counts.entry(left_at).or_default() += 1;
+            }
+        }
+        Ok(counts)
+    }
+}

@@ -1,0 +1,133 @@
+//! Goods that a stocktake finds elsewhere than the books say.
+
+use super::{
+    HOSPITAL, Staff, batch_code, gtin,
+    late::as_of_now,
+    pack_code,
+    prescriptions::{DISPENSE, packs, request, with},
+    region,
+};
+use serde_json::{Value, json};
+
+const STORE: Option<&str> = None;
+const WARD: Option<&str> = Some("ICU");
+const MOVE: &str = "/v1/stock/move";
+
+fn line(lot: &str, quantity: u32) -> Value {
+    json!({ "product": gtin(1), "lot": lot, "quantity": quantity })
+}
+
+fn to_ward(quantity: u32) -> Value {
+    json!({ "to": WARD, "lines": [line("A1", quantity)] })
+}
+
+/// Adds the ward, and receives packs at a cost of 10.
+async fn stock_up(staff: Staff<'_>, quantity: u32) -> Value {
+    staff.post("/v1/wards", json!({ "name": WARD })).await;
+    staff.buy(&gtin(1), quantity, "10").await
+}
+
+async fn count(staff: Staff<'_>, location: Option<&str>, found: &[(&str, u32)]) {
+    let number = &staff.post("/v1/stocktakes", json!({ "location": location })).await["number"];
+    let batches = Vec::from_iter(found.iter().map(|(lot, quantity)| line(lot, *quantity)));
+    staff.post(&format!("/v1/stocktakes/{number}/count"), json!({ "batches": batches })).await;
+    staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Monthly" })).await;
+}
+
+async fn on_hand_and_usable(staff: Staff<'_>) -> [i64; 2] {
+    [staff.balanced_units(&gtin(1)).await, staff.units(&gtin(1), "usable").await]
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn held_units_that_a_count_misses_stay_held_wherever_they_turn_up() {
+    for counts in [
+        [(WARD, 0, 0), (WARD, 5, 0)],
+        [(WARD, 2, 0), (WARD, 5, 0)],
+        [(WARD, 0, 0), (STORE, 20, 1)],
+        [(STORE, 20, 1), (WARD, 0, 0)],
+        [(WARD, 0, 5), (STORE, 15, 1)],
+    ] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        stock_up(staff, 20).await;
+        staff.receive(json!([{ "code": batch_code(&gtin(1), "B2"), "quantity": 1 }])).await;
+        staff.post(MOVE, to_ward(5)).await;
+        let held = with(line("A1", 5), "location", WARD);
+        staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [held] })).await;
+        for (location, a1, b2) in counts {
+            count(staff, location, &[("A1", a1), ("B2", b2)]).await;
+        }
+        assert_eq!(on_hand_and_usable(staff).await, [210, 160], "{counts:?}");
+        count(staff, STORE, &[("A1", 30), ("B2", 1)]).await;
+        let [on_hand, usable] = on_hand_and_usable(staff).await;
+        assert_eq!(on_hand - usable, 50, "{counts:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_ward_may_have_counted_the_mistake_in_a_receipt() {
+    for (typed, found, amounts) in
+        [(20, 12, "0 120 0 0 120 0"), (8, 12, "0 120 0 0 120 0"), (20, 11, "0 120 0 10 110 0")]
+    {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let receipt = stock_up(staff, typed).await;
+        staff.post(MOVE, to_ward(typed)).await;
+        count(staff, WARD, &[("A1", found)]).await;
+        staff.amend(&receipt, json!({ "quantity": 12 })).await;
+        assert_eq!(staff.amounts().await, amounts);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_was_scanned_by_mistake_and_then_counted_is_there_once() {
+    for is_approved_first in [true, false] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        stock_up(staff, 20).await;
+        let code = pack_code(&gtin(1), "A1", "S1");
+        let id = &staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await["id"];
+        let mut steps = [
+            (format!("{DISPENSE}/undo"), json!({ "dispensing": id, "code": code })),
+            (staff.count_packs(&gtin(1), 20).await, json!({ "reason": "Monthly" })),
+        ];
+        steps.rotate_left(is_approved_first.into());
+        for (path, body) in steps {
+            staff.post(&path, body).await;
+        }
+        assert_eq!((on_hand_and_usable(staff).await, staff.amounts().await.as_str()), ([200; 2], "0 200 0 0 200 0"));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_move_and_a_late_return_explain_a_count() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 20).await;
+    let id = &staff.post(DISPENSE, request(&staff.patient().await, &gtin(1), packs(5))).await["id"];
+    let [moved, returned] = [MOVE, "/v1/dispensings/return"].map(|path| as_of_now(&node, path));
+    count(staff, STORE, &[("A1", 13)]).await;
+    staff.post(&returned, json!({ "dispensing": id, "quantity": packs(2) })).await;
+    staff.post(&moved, to_ward(4)).await;
+    assert_eq!((on_hand_and_usable(staff).await, staff.amounts().await.as_str()), ([170, 150], "0 200 30 0 170 ?"));
+    staff
+        .post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [with(line("A1", 4), "location", WARD)] }))
+        .await;
+    assert_eq!(staff.refusal(&moved, json!({ "from": WARD, "lines": [line("A1", 1)] })).await, "node.stock.held");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shortfall_may_be_the_late_receipt_of_another_batch() {
+    for (given, possible) in [(10, 0), (14, 1)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        stock_up(staff, 10).await;
+        let path = as_of_now(&node, "/v1/goods-in");
+        staff
+            .post(DISPENSE, with(request(&staff.patient().await, &gtin(1), packs(given)), "allow_shortfall", true))
+            .await;
+        staff.post(&path, json!({ "lines": [{ "code": batch_code(&gtin(1), "B2"), "quantity": 10 }] })).await;
+        assert_eq!(staff.affected(&gtin(1), "B2").await, [0, possible]);
+        assert_eq!(staff.tasks().await.len() as u64, possible);
+    }
+}
