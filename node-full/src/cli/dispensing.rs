@@ -98,7 +98,8 @@ pub(super) fn dispense(context: &CommandContext, node: &NodeClient, args: Dispen
     let late = args.late.clone();
     let request = &args.request();
     let (output, response) = (&context.output, node.post("/v1/dispensings", &late.query(), request)?);
-    let DispensingRecord { record, record_type, ledger, quantity, counted, prescription_check, .. } = typed(&response)?;
+    let DispensingRecord { amount, record, record_type, ledger, quantity, counted, prescription_check, .. } =
+        typed(&response)?;
     let kind = record_type.as_deref().unwrap_or("MedicationDispense");
     if !output.is_json() {
         let (code, patient) = (goods_label(context, request), &request.patient);
@@ -113,7 +114,9 @@ pub(super) fn dispense(context: &CommandContext, node: &NodeClient, args: Dispen
         }
     }
     let lines = record.iter().map(|record| format!("{kind}/{record}")).collect();
-    let shortfall = counted.map(|counted| counted.shortfall).filter(|packs| *packs > 0);
+    // A shortfall counts like `amount`, which may be in base units.
+    let per_pack = quantity.contents.per_pack.filter(|_| quantity.value == i64::from(amount)).map_or(1, u16::from);
+    let shortfall = counted.map(|counted| counted.shortfall.div_ceil(per_pack)).filter(|packs| *packs > 0);
     let warning = shortfall.map(|packs| OutputMessage::new(Code::NodeStockShortfall.as_str()).with("count", packs));
     let message = ledger.map(|_| OutputMessage::new("cli.pending").with("done", 1).with("count", 1)).or(warning);
     Ok(CommandOutput {

@@ -5,11 +5,11 @@ use super::{
     late::as_of_now,
     pack_code,
     prescriptions::{DISPENSE, packs, request, with},
-    region,
+    region, units,
 };
 use serde_json::{Value, json};
 
-const STORE: Option<&str> = None;
+const STORE: Option<&str> = Some("Store");
 const WARD: Option<&str> = Some("ICU");
 const MOVE: &str = "/v1/stock/move";
 
@@ -114,6 +114,10 @@ async fn a_late_move_and_a_late_return_explain_a_count() {
         .post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [with(line("A1", 4), "location", WARD)] }))
         .await;
     assert_eq!(staff.refusal(&moved, json!({ "from": WARD, "lines": [line("A1", 1)] })).await, "node.stock.held");
+    staff.notice(&gtin(1), "A1").await;
+    staff.refusal(MOVE, to_ward(1)).await;
+    staff.post(&moved, to_ward(1)).await;
+    assert_eq!((staff.units(&gtin(1), "usable").await, staff.alerts("node.stock.late-entry").await.len()), (0, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -130,4 +134,38 @@ async fn a_shortfall_may_be_the_late_receipt_of_another_batch() {
         assert_eq!(staff.affected(&gtin(1), "B2").await, [0, possible]);
         assert_eq!(staff.tasks().await.len() as u64, possible);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_from_before_a_count_gives_its_contents_once() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 20).await;
+    let path = as_of_now(&node, DISPENSE);
+    count(staff, STORE, &[("A1", 19)]).await;
+    let scan = json!({ "patient": staff.patient().await, "code": pack_code(&gtin(1), "A1", "S1") });
+    let part = |count| with(scan.clone(), "quantity", units(count));
+    staff.post(&path, part(4)).await;
+    assert_eq!(staff.refusal(&path, part(4)).await, "request.parameter");
+    staff.refusal(DISPENSE, part(7)).await;
+    for _ in 0..2 {
+        let rest = staff.post(DISPENSE, scan.clone()).await;
+        assert_eq!(rest["quantity"]["value"], 6);
+        staff.refusal(DISPENSE, scan.clone()).await;
+        staff.post(&format!("{DISPENSE}/undo"), json!({ "dispensing": rest["id"] })).await;
+    }
+    assert_eq!(staff.balanced_units(&gtin(1)).await, 190);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_paper_with_a_corrected_number_is_sent_to_the_right_batch() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let receipt = stock_up(staff, 5).await;
+    let path = as_of_now(&node, DISPENSE);
+    let paper = with(request(&staff.patient().await, &gtin(1), packs(2)), "allow_shortfall", true);
+    staff.amend(&receipt, json!({ "lot": "B2" })).await;
+    assert!(staff.send(&path, &paper).await.text().contains("corrected to B2"));
+    staff.buy(&gtin(1), 1, "10").await;
+    staff.post(&path, paper).await;
 }

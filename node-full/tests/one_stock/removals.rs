@@ -16,7 +16,9 @@ pub(super) fn removal(product: &str, quantity: u32) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_off_or_return_is_reversed_once_and_comes_back_on_hold() {
-    for (route, is_counted, usable) in [("write-off", false, 70), ("return", false, 70), ("write-off", true, 100)] {
+    for (route, is_counted, usable) in
+        [("write-off", false, 70), ("return", false, 70), ("write-off", true, 50), ("return", true, 50)]
+    {
         let node = region().await;
         let staff = Staff::of(&node, HOSPITAL);
         let lines = json!([{ "product": gtin(1), "quantity": 10, "name": "Examplol" }]);
@@ -82,6 +84,7 @@ async fn a_removal_that_a_count_has_seen_is_booked_once() {
             staff.post("/v1/stock/reverse", request).await;
             if is_amended {
                 assert!(staff.tasks().await.is_empty());
+                assert_eq!(staff.units(&gtin(1), "usable").await, if typed == 5 { 50 } else { 80 });
             } else {
                 staff.post(&late, removal(&gtin(1), 2)).await;
             }

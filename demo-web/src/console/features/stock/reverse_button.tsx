@@ -47,6 +47,9 @@ const MESSAGES = defineMessages({
     "实际未出库的药品恢复库存并先行隔离，由质量管理人员放行。",
   ],
   amount: ["Quantity that really left", "实际出库数量"],
-  amountHint: ["Leave it empty to reverse the whole entry.", "整笔冲红的不必填写。"],
+  amountHint: [
+    "The right total of the original entry, whatever was corrected since. Leave it empty to reverse all of it.",
+    "请填写原记录的正确总数，不是差额；整笔冲红的不必填写。",
+  ],
   done: ["The entry is corrected", "已更正"],
 });

@@ -90,18 +90,17 @@ fn book(
     let details = EntryDetails { reason: Some(format!("#{} {reason}", entry.number)), ..entry.details.clone() };
     journal.correct_quantity(entry.kind, (batch, site), (root, time_ms), (booked - right, right > 0), details)?;
     journal.forget_returned(root)?;
+    let is_counted = journal.count_after(batch, site, root)?.is_some();
     // Staff may enter it again as happening now, although that count has seen it.
-    if right == 0 && journal.count_after(batch, site, root)?.is_some() {
+    if right == 0 && is_counted {
         journal.request_recount(batch, site)?;
     }
-    let added = journal.stock(batch, site)?.units.saturating_sub(before);
-    if added > 0 {
-        journal.hold(
-            batch,
-            site,
-            added,
-            StoredHold { note: Some(reason), ..journal.new_hold(HoldReason::Inspection)? },
-        )?;
+    let after = journal.stock(batch, site)?.units;
+    let restored =
+        if is_counted { after.min((booked - right).max(0).unsigned_abs()) } else { after.saturating_sub(before) };
+    if restored > 0 {
+        let hold = StoredHold { note: Some(reason), ..journal.new_hold(HoldReason::Inspection)? };
+        journal.hold(batch, site, restored, hold)?;
         journal.reopen_mixes(batch, site, time_ms)?;
     }
     Ok(())

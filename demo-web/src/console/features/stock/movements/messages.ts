@@ -55,8 +55,8 @@ export const MESSAGES = defineMessages({
   writeOffNext: ["Give the reason", "填写报损原因"],
   writeOffSubmit: ["Write off", "确认报损"],
   writeOffWarning: [
-    "A write-off cannot be undone. A case is written off with all its packs.",
-    "报损后不能撤销。整箱报损包含箱内全部药品。",
+    "The write-off of a pack with a serial cannot be undone. A case is written off with all its packs.",
+    "有追溯码的药盒报损后不能撤销。整箱报损包含箱内全部药品。",
   ],
   noteHint: ["Shown on the stock card. Never name a patient.", "记入明细账，请勿填写患者信息。"],
 

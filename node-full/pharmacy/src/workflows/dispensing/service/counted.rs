@@ -121,7 +121,7 @@ pub(super) fn book(
             &link_key(node, member, &call.id, batch),
             &Goods { product: &batch.product, lot: Some(batch.lot.clone()), contents, units, counted_box },
         )?;
-        if counted_box.is_none() { handout.require_new_paper(batch, units) } else { Ok(()) }
+        handout.require_new_paper(batch, units, counted_box)
     };
     let dispensing = journal::dispense(node, booking(call), demand, link)?;
     if let Some(pack) = counted_box {

@@ -20,7 +20,7 @@ use crate::{
                 service::{
                     batch::{Amount, Batch, signed},
                     corrections::Moment,
-                    dispensing as journal,
+                    dispensing as journal, returned_boxes,
                     scan::{self, CountedBox, NamedBatch},
                     scanned_boxes::BOX_ENTRIES,
                     writer::{self, Booking, JournalWriter},
@@ -108,6 +108,7 @@ pub(super) async fn dispense(
             handout.batch_name().find_box(&LedgerIndex::new(&node.view()), member, handout.location()?)
         })?;
         let Some(found) = found else { return Ok(None) };
+        let _guard = node.db().mutex("returned-box", &key.1).lock_owned().await;
         if let Some(done) = block_in_place(|| begin(handout, &found, warnings))? {
             return Ok(Some(done));
         }
@@ -130,14 +131,9 @@ fn begin(
     let index = LedgerIndex::new(&view);
     let stays_counted = stays_counted(handout, pack, named)?;
     let stock = batch.stock(&view, &index, member, site)?;
-    let loose = handout.amount_from(stock.contents)?.map(|units| u64::from(units.get()));
-    if loose.is_some_and(|units| units > stock.contents.size()) {
-        return Err(Problem::new(if stock.contents.per_pack.is_some() {
-            Rule::QuantityOver.into()
-        } else {
-            Code::RequestPackSizeNeeded
-        }));
-    }
+    let key = (member, pack.clone());
+    let given = returned_boxes::with_patients(&view, &key, stock.contents, &call.id)?;
+    let loose = loose_units(handout, stock.contents, given)?;
     // Check the patient before the books change.
     let units = loose.unwrap_or_else(|| stock.contents.size());
     let goods = Goods {
@@ -152,11 +148,13 @@ fn begin(
     let is_booked = !writer::booked_under(&view, member, &call.id, EntryKind::Dispense)?.is_empty();
     if is_booked
         || stays_counted
+        || given > 0
         || stock.free() < stock.contents.size()
         || !adapters::can_record(node, member, &delivery)?
     {
         let amount =
             loose.filter(|_| stock.contents.size() > 1).map_or(Amount::packs(1), |loose| Amount { packs: 0, loose });
+        node.db().write(member, |tx| returned_boxes::note_dispensing(tx, &key, call.id))?;
         return counted::book(handout, handout.demand(named, site, amount), Some(pack)).map(Some);
     }
     warnings.extend((stock.held > 0).then_some(Warning::PartOnHold));
@@ -173,7 +171,6 @@ fn begin(
     };
     let booking = Booking { request: Digest::ZERO, ..counted::booking(&call) };
     writer::commit(node, booking, EntryKind::Receipt, |journal| {
-        let key = (member, pack.clone());
         if Identification::PENDING.contains(journal.tx, &key)? {
             return Ok(());
         }
@@ -187,6 +184,18 @@ fn begin(
         Ok(Identification::PENDING.insert(journal.tx, &key, &intent)?)
     })?;
     Ok(None)
+}
+
+/// Returns the units to take from a box of which `given` are gone, or `None` for the whole box.
+fn loose_units(handout: &Handout<'_>, contents: PackContents, given: u64) -> Result<Option<u64>, Problem> {
+    let left = contents.size().saturating_sub(given);
+    match handout.amount_from(contents)?.map(|units| u64::from(units.get())) {
+        _ if left == 0 => Err(Problem::new(Rule::State(State::Dispensed, RefusedObjectKind::Pack))),
+        None => Ok((given > 0).then_some(left)),
+        Some(units) if units <= left => Ok(Some(units)),
+        Some(_) if contents.per_pack.is_some() => Err(Problem::new(Rule::QuantityOver)),
+        Some(_) => Err(Problem::new(Code::RequestPackSizeNeeded)),
+    }
 }
 
 /// Refuses a box that must not be handed out. A late entry stays in the journal instead, as it does after a count.

@@ -94,11 +94,12 @@ impl Handout<'_> {
     }
 
     /// Refuses a late entry that the patient already has. After a stocktake, not even the stock would show it twice.
-    pub(super) fn require_new_paper(&self, batch: &Batch, units: u64) -> Result<(), Problem> {
+    pub(super) fn require_new_paper(&self, batch: &Batch, units: u64, pack: Option<&PackId>) -> Result<(), Problem> {
         let Some(late) = self.late else { return Ok(()) };
         let member = self.call.caller.member;
         let view = self.node.view();
         let own = counted::link_key(self.node, member, &self.call.id, batch);
+        let of_box = pack.map(|pack| returned_boxes::dispensings(&view, &(member, pack.clone()))).transpose()?;
         for key in BATCH_ENTRIES.under(&view, &batch.key(member)).descending().keys() {
             let entry = journal::entry(&view, member, key?.3)?;
             if entry.time_ms < late.time_ms {
@@ -107,6 +108,7 @@ impl Handout<'_> {
             if entry.units.is_some_and(|it| it.change == -signed(units))
                 && Moment::time_of(&view, member, &entry)? == late.time_ms
                 && let Some(earlier) = Dispensing::of_entry(&view, member, &entry)?.filter(|it| !it.is_mistake)
+                && of_box.as_ref().is_none_or(|all| all.iter().any(|it| it.id == earlier.id))
                 && self.records.is_same_patient(&own, &earlier.link_key(&LedgerIndex::new(&view))?)?
             {
                 return Err(invalid::value("happened_at", &late.time, "invalid.late-twice"));

@@ -243,6 +243,10 @@ fn find_location(
     let Some(text) = ward else { return Ok((Location::STORE, None)) };
     let SiteId(site) = bulk::service::location(node, member, ward)?;
     let named = wards::list(&node.view(), member)?.into_iter().find(|ward| ward.site == site);
+    if named.is_none() && text.trim().parse::<u64>().is_err() {
+        // The only name that belongs to no ward is the store's.
+        return Ok((Location::STORE, None));
+    }
     let location = Location::of(Some(site));
     if named.is_none() && !book.totals()?.iter().any(|(key, _)| key.location == location) {
         return Err(invalid::value("location", text, "invalid.location"));

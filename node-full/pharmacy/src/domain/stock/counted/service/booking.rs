@@ -115,17 +115,13 @@ pub(crate) fn append_receipt(
     let mut batches = Vec::new();
     append_lines(journal, lines, |journal, batch, line| {
         let units = receivable(node, journal.stock(batch, line.site)?, member, line)?;
+        let late = if let Arrival::Late(late) = arrival { Some(late) } else { None };
         match (batch.require_usable(node, member, Purpose::Receive, line.expiry), arrival) {
-            (Err(problem), Arrival::Late(late)) if !problem.is_server_error() => {
-                let staff = (member, journal.booking.staff, journal.now);
-                late.alert(journal.tx, staff, (&batch.product, Some(&batch.lot)), problem.code())?;
-            }
             (Err(problem), Arrival::Opening) if problem.known() == Some(Rule::Expired.into()) => {}
-            (usable, _) => usable?,
+            (usable, _) => tolerate_late(journal, batch, late, usable)?,
         }
         note.map(|note| noted(member, note, batch, line.site).require_new(journal.tx, &journal.index)).transpose()?;
         batches.push((batch.clone(), line.site));
-        let late = if let Arrival::Late(late) = arrival { Some(late) } else { None };
         let number = journal.append_as_of(late, EntryKind::Receipt, (batch, line.site), units, details.clone())?;
         journal.note_receipt(batch, number)
     })?;
@@ -170,10 +166,7 @@ pub(super) fn transfer_as_of(
         }
         if to != location::store(node) {
             location::require_known(node, journal.tx, booking.member, to)?;
-            batch.require_usable(node, booking.member, Purpose::HandOut, line.expiry)?;
-            let usability = Usability::new(node, journal.index, booking.member);
-            line.scanned_box.iter().try_for_each(|pack| usability.require_box(pack))?;
-            line.hold.as_ref().map_or(Ok(()), |_| Err(Problem::new(Code::NodeStockHeld)))?;
+            tolerate_late(journal, batch, late, require_issuable(node, journal, batch, line))?;
         }
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
@@ -298,6 +291,30 @@ fn receivable(node: &Node, stock: LineStock, member: MemberId, line: &BookedLine
     let units = line.amount.units(stock.contents)?;
     location::require_known(node, &node.view(), member, line.site)?;
     Ok(units)
+}
+
+/// Refuses stock that must not go to a ward.
+fn require_issuable(node: &Node, journal: &JournalWriter<'_>, batch: &Batch, line: &BookedLine) -> Result<(), Problem> {
+    batch.require_usable(node, journal.booking.member, Purpose::HandOut, line.expiry)?;
+    let usability = Usability::new(node, journal.index, journal.booking.member);
+    line.scanned_box.iter().try_for_each(|pack| usability.require_box(pack))?;
+    line.hold.as_ref().map_or(Ok(()), |_| Err(Problem::new(Code::NodeStockHeld)))
+}
+
+/// Turns the failed check of a late entry into an alert. The goods stay blocked.
+fn tolerate_late(
+    journal: &JournalWriter<'_>,
+    batch: &Batch,
+    late: Option<&LateEntry>,
+    check: Result<(), Problem>,
+) -> Result<(), Problem> {
+    match (check, late) {
+        (Err(problem), Some(late)) if !problem.is_server_error() => {
+            let staff = (journal.booking.member, journal.booking.staff, journal.now);
+            Ok(late.alert(journal.tx, staff, (&batch.product, Some(&batch.lot)), problem.code())?)
+        }
+        (check, _) => check,
+    }
 }
 
 /// Returns the base units that a line takes. Today's opened pack says nothing about a late entry.

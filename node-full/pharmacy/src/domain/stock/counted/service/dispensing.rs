@@ -24,7 +24,10 @@ use medproof_basics::{
     error::NodeError,
     keyring::{from_hex, to_hex},
 };
-use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, MemberId},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
 use medproof_records::DispensingKey;
@@ -230,6 +233,7 @@ fn check_dispensable(
         return Ok((stock, units));
     }
     if let Some(late) = demand.late {
+        require_current_number(rows, member, batch)?;
         let count = Moment::late(late).next_count(rows, &(batch.key(member), demand.site))?;
         if units.unsigned_abs() <= stock.units || count.is_some() {
             return Ok((stock, units));
@@ -243,6 +247,16 @@ fn check_dispensable(
         return Err(problem.advise("advice.shortfall").extra("is_confirmable", true));
     }
     Ok((stock, units))
+}
+
+/// Refuses a batch number that has been corrected as a whole, which old papers still show.
+fn require_current_number(rows: &impl Readable, member: MemberId, batch: &Batch) -> Result<(), Problem> {
+    let Some((right, position)) = RENUMBERED.get(rows, &batch.key(member))? else { return Ok(()) };
+    let newest = journal::BATCH_ENTRIES.under(rows, &batch.key(member)).descending().first()?;
+    if newest.is_some_and(|(key, ())| key.3 > position) {
+        return Ok(());
+    }
+    Err(invalid::value("lot", batch.lot.as_str(), "invalid.late-lot").with("lot", right.as_str()))
 }
 
 /// Takes up to `units` out of the shortfalls since `receipt`, which had too few. Returns the adjustments to reverse.
@@ -425,6 +439,9 @@ const DISPENSINGS: Table<(u32, [u8; 32]), Json<Dispensing>> = Table::new("stock-
 
 /// The states of dispensings that the patient's record does not show yet. The last part is the returned amount.
 const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");
+
+/// The right number of each batch that was corrected as a whole, and the journal's length then.
+pub(super) const RENUMBERED: Table<own::BatchKey, (Lot, u64)> = Table::new("stock-renumbered");
 
 /// The reason of the adjustment that covers a shortfall.
 pub(crate) const SHORTFALL_REASON: &str = "shortfall";

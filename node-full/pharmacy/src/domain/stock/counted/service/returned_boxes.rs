@@ -1,7 +1,7 @@
 //! Boxes that a patient has brought back and a pharmacist has released.
 //!
 //! The ledger keeps such a pack as dispensed, and its units are counted stock. Its code names that stock for as many units
-//! as were released, so a copy of the code is still caught.
+//! as were released, so a copy of the code is still caught. So is that of a box which was dispensed without going on the ledger.
 
 use super::{batch::Batch, dispensing::Dispensing};
 use crate::domain::{
@@ -71,6 +71,17 @@ pub(crate) fn dispensed(
     Ok(others.map(|given| u64::from(given.amount) * given.factor(contents)).sum())
 }
 
+/// Like [`dispensed`], without the units that have come back.
+pub(crate) fn with_patients(
+    rows: &impl Readable,
+    key: &(MemberId, PackId),
+    contents: PackContents,
+    request: &Digest,
+) -> Result<u64> {
+    let others = dispensings(rows, key)?.into_iter().filter(|it| it.id != request.0);
+    Ok(others.map(|given| u64::from(given.amount - given.returned) * given.factor(contents)).sum())
+}
+
 /// Lists the counted dispensings under a box's code, without mistakes.
 pub(crate) fn dispensings(rows: &impl Readable, key: &(MemberId, PackId)) -> Result<Vec<Dispensing>> {
     let mut found = Vec::new();
@@ -83,7 +94,12 @@ pub(crate) fn dispensings(rows: &impl Readable, key: &(MemberId, PackId)) -> Res
 /// Notes that a request dispenses from the box. It counts once the dispensing is booked.
 pub(crate) fn reserve(tx: &Transaction<'_>, member: MemberId, pack: &PackId, request: Digest) -> Result {
     BOXES.insert(tx, &(member, request), pack)?;
-    DISPENSINGS.insert(tx, &(member, pack.clone(), request), &())
+    note_dispensing(tx, &(member, pack.clone()), request)
+}
+
+/// Like [`reserve`], for a box that is not on the ledger. The patient's record names only its batch, which has a proof.
+pub(crate) fn note_dispensing(tx: &Transaction<'_>, (member, pack): &(MemberId, PackId), request: Digest) -> Result {
+    DISPENSINGS.insert(tx, &(*member, pack.clone(), request), &())
 }
 
 /// Returns the box that a counted dispensing was taken from.

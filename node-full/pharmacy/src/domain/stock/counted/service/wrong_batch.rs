@@ -6,7 +6,7 @@
 use super::{
     batch::{Batch, signed},
     corrections::{Correction, Moment},
-    dispensing::take_shortfalls,
+    dispensing::{RENUMBERED, take_shortfalls},
     restatement::{Restated, sites},
     writer::JournalWriter,
 };
@@ -66,7 +66,9 @@ impl WrongBatch<'_> {
         journal.add_possible(&earlier, &right.lot)?;
         let restated =
             if is_certain { self.move_all(journal, &since)? } else { self.move_receipt(journal, &since, size)? };
-        if !is_certain {
+        if is_certain {
+            RENUMBERED.insert(journal.tx, &wrong.key(member), &(right.lot.clone(), journal.last_number()))?;
+        } else {
             journal.mix([wrong, right], root, &since)?;
         }
         Ok(MovedReceipt { restated, since, is_certain })
