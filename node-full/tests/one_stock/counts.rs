@@ -169,3 +169,14 @@ async fn a_paper_with_a_corrected_number_is_sent_to_the_right_batch() {
     staff.buy(&gtin(1), 1, "10").await;
     staff.post(&path, paper).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_does_not_explain_the_loss_of_a_ward_by_coincidence() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let receipt = stock_up(staff, 20).await;
+    staff.post(MOVE, to_ward(5)).await;
+    count(staff, WARD, &[("A1", 4)]).await;
+    staff.amend(&receipt, json!({ "quantity": 19 })).await;
+    assert_eq!(staff.amounts().await, "0 190 0 10 180 0");
+}

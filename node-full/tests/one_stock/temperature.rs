@@ -324,3 +324,23 @@ async fn a_late_receipt_is_held_for_an_excursion_whichever_is_entered_first() {
         assert_eq!([staff.units(&gtin(1), "on_hand").await, staff.units(&gtin(1), "usable").await], [30, 0]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_move_is_held_for_an_excursion_whichever_is_entered_first() {
+    for is_log_first in [true, false] {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.at(0);
+        for (lot, location) in [("L1", "Fridge"), ("L2", "ICU")] {
+            staff.receive(json!([counted(line(&batch_code(&gtin(1), lot), location, 8, 60), 3)])).await;
+        }
+        let path = super::late::as_of_now(&pharmacy.node, "/v1/stock/move");
+        let paper =
+            json!({ "from": "ICU", "to": "Fridge", "lines": [{ "product": gtin(1), "lot": "L2", "quantity": 2 }] });
+        let mut steps = [(path.as_str(), paper), ("/v1/readings/import", pharmacy.log(WARM))];
+        steps.rotate_left(is_log_first.into());
+        for ((path, body), hour) in steps.into_iter().zip(9..) {
+            pharmacy.at(hour).post(path, body).await;
+        }
+        assert_eq!([staff.units(&gtin(1), "on_hand").await, staff.units(&gtin(1), "usable").await], [60, 10]);
+    }
+}

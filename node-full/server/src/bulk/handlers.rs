@@ -17,7 +17,7 @@ use medproof_pharmacy::{
         types::{JournalAnchored, JournalEntry, JournalPage},
     },
     domain::stock::{handover, late::LateParams},
-    workflows::corrections::removal,
+    workflows::corrections::{late_move, removal},
     workflows::goods_in::service::adapters,
 };
 use medproof_platform::api::problem::Problem;
@@ -47,8 +47,11 @@ pub(crate) async fn transfer(
     let late = late.checked(&app.node, context.caller()?)?;
     let mut warning = None;
     let response = book(&app.node, &context, &bytes, |node, booking, request| {
-        requests::transfer_as_of(node, booking, request, late.as_ref())
-            .inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
+        let booked = match &late {
+            Some(late) => late_move::book(node, booking, request, late),
+            None => requests::transfer(node, booking, request),
+        };
+        booked.inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
     })?;
     Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(&app.node))))
 }

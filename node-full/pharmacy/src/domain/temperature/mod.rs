@@ -1,5 +1,6 @@
 //! Storage limits, and the stored temperature readings.
 
+pub(crate) mod late;
 pub(crate) mod limits;
 pub(crate) mod storage;
 
@@ -9,7 +10,7 @@ use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 
 /// Returns true if a location has been outside a medicine's limits for too long since `since_ms`.
-pub(crate) fn has_excursion(
+fn has_excursion(
     index: &LedgerIndex<'_>,
     location: (MemberId, Location),
     product: &ProductCode,

@@ -2,6 +2,7 @@
 
 mod batch;
 pub mod expiry;
+pub mod late_move;
 mod lines;
 pub mod pack_size;
 pub mod receipt;

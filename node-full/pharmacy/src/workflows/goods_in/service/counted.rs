@@ -11,13 +11,11 @@ use crate::{
             counted::service::{
                 Arrival, BookedLine, Delivery, append_receipt,
                 batch::{Amount, Batch},
-                holds::hold_on_hand,
                 writer::JournalWriter,
             },
-            inventory::service::book::Location,
             late::{LATE_REQUESTS, LateEntry},
         },
-        temperature::has_excursion,
+        temperature::late::hold_if_spoiled,
     },
     workflows::goods_in::types::ReceiptAction,
 };
@@ -74,33 +72,16 @@ pub(super) fn book(
     Ok(())
 }
 
-/// Puts late goods on hold if their location has had an excursion since. For packs with serials, that is their batch.
+/// Puts late goods on hold if their location has had an excursion since.
 fn hold_spoiled(node: &Node, journal: &JournalWriter<'_>, plan: &Plan, late: &LateEntry) -> Result<(), Problem> {
-    let member = journal.booking.member;
     let mut goods = BTreeSet::new();
     for line in plan.lines.iter().filter(|it| !matches!(it.outcome, Ok(ReceiptAction::InStock))) {
         let is_counted = matches!(line.outcome, Ok(ReceiptAction::Count));
         goods.extend(line.contents.iter().map(|(product, lot, _)| (product, lot, line.site, is_counted)));
     }
     for (product, lot, site, is_counted) in goods {
-        if !has_excursion(&journal.index, (member, Location::of_site(node, site)), product, late.time_ms)? {
-            continue;
-        }
         let batch = Batch::find(&journal.index, product, lot)?;
-        let new_hold =
-            || Ok(StoredHold { note: Some(IMPORT_AGAIN.into()), ..journal.new_hold(HoldReason::Temperature)? });
-        if is_counted {
-            hold_on_hand(journal, &batch, &[site], new_hold)?;
-        } else {
-            StoredHold { lot: Some(lot.as_str().into()), ..new_hold()? }.save(journal.tx, member, &batch.product)?;
-        }
-        let late = LateEntry { reason: format!("{} · {IMPORT_AGAIN}", late.reason), ..late.clone() };
-        late.alert(
-            journal.tx,
-            (member, journal.booking.staff, journal.now),
-            (product, Some(lot)),
-            Code::NodeStockHeld.as_str(),
-        )?;
+        hold_if_spoiled(node, journal, (&batch, site), is_counted, late)?;
     }
     Ok(())
 }
@@ -111,5 +92,3 @@ fn booked_line(planned: &PlannedLine) -> Option<BookedLine> {
     let amount = Amount { packs: packs.into(), loose: planned.loose };
     Some(BookedLine { product, lot, site: planned.site, amount, expiry: None, hold: None, scanned_box: None })
 }
-
-const IMPORT_AGAIN: &str = "请重新导入该库位的温度记录 / Import this location's temperature log again";

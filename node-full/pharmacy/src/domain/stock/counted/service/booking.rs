@@ -148,24 +148,24 @@ pub fn check_receipt(node: &Node, member: MemberId, line: &StockLine) -> Result<
 /// Moves each line from its location to `to`. Stock that must not be used can move only to the store, and its holds
 /// move with it.
 pub fn transfer(node: &Node, booking: Booking<'_>, to: SiteId, lines: &[impl Line]) -> Booked {
-    transfer_as_of(node, booking, to, lines, None)
+    writer::commit(node, booking, EntryKind::Move, |journal| append_move(node, journal, to, lines, None))
 }
 
-/// Like [`transfer`], for a move that may be a late entry.
-pub(super) fn transfer_as_of(
+/// Like [`transfer`], as a part of a larger transaction.
+pub(crate) fn append_move(
     node: &Node,
-    booking: Booking<'_>,
+    journal: &mut JournalWriter<'_>,
     to: SiteId,
     lines: &[impl Line],
     late: Option<&LateEntry>,
-) -> Booked {
-    let move_line = |journal: &mut JournalWriter<'_>, batch: &Batch, line: &BookedLine| {
+) -> Result<(), Problem> {
+    append_lines(journal, lines, |journal, batch, line| {
         let units = leaving(journal.stock(batch, line.site)?, line, late)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
         }
         if to != location::store(node) {
-            location::require_known(node, journal.tx, booking.member, to)?;
+            location::require_known(node, journal.tx, journal.booking.member, to)?;
             tolerate_late(journal, batch, late, require_issuable(node, journal, batch, line))?;
         }
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
@@ -177,8 +177,7 @@ pub(super) fn transfer_as_of(
         journal.carry_recount(batch, [line.site, to])?;
         journal.carry_holds(batch, to, holds)?;
         journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
-    };
-    writer::commit(node, booking, EntryKind::Move, |journal| append_lines(journal, lines, move_line))
+    })
 }
 
 /// Writes off each line, whatever the state of its batch.

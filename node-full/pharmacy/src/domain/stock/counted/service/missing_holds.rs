@@ -47,7 +47,11 @@ impl JournalWriter<'_> {
             for (_, it) in missing.iter_mut().filter(|(_, it)| it.searched < entry.number) {
                 let units = it.units.min(found);
                 let is_covered = present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units);
-                it.units -= if is_covered { units } else { self.copy_hold((&batch, site), &it.hold, units)? };
+                let held = if is_covered { units } else { self.copy_hold((&batch, site), &it.hold, units)? };
+                // An earlier surplus may have another cause, so only an exact match elsewhere ends the search.
+                if it.searched > 0 || (found == it.units && !is_covered) {
+                    it.units -= held;
+                }
             }
         }
         for (key, it) in missing {

@@ -101,18 +101,24 @@ impl JournalWriter<'_> {
             return Ok(None);
         }
         let mut counted = Vec::new();
-        for other in sites(&self.live_entries(batch)?) {
+        let entries = self.live_entries(batch)?;
+        for other in sites(&entries) {
             let difference = self.difference_after((batch, other), original)?;
             counted.extend(difference.filter(|it| it.signum() == change.signum()).map(|it| (other, it)));
         }
         let Some((other, difference)) = counted.into_iter().min_by_key(|(_, it)| it.abs_diff(change)) else {
             return Ok(None);
         };
-        let on_hand = signed(self.stock(batch, site)?.units);
-        if on_hand > 0 || difference != change {
+        let stock = self.stock(batch, site)?;
+        let typed = self.net_units((batch, site), original, Some(EntryKind::Receipt))?;
+        let moves =
+            entries.iter().filter(|it| it.kind == EntryKind::Move && it.site == other.0 && it.number > original);
+        let is_certain =
+            difference == change && moves.map(|it| it.units_at(stock.contents.size())).any(|it| it == typed);
+        if !is_certain {
             self.request_recount(batch, site)?;
         }
-        let moved = if difference == change { change } else { (on_hand + change).max(difference).min(0) };
+        let moved = if is_certain { change } else { (signed(stock.units) + change).max(difference).min(0) };
         Ok(Some((other, moved)))
     }
 

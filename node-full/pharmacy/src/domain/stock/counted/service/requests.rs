@@ -21,18 +21,8 @@ use medproof_platform::api::{invalid, problem::Problem};
 
 /// Books a move.
 pub fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest<RequestLine>) -> Booked {
-    transfer_as_of(node, origin, request, None)
-}
-
-/// Like [`transfer`], for a request that may be a late entry.
-pub fn transfer_as_of(
-    node: &Node,
-    origin: Booking<'_>,
-    request: &StockMoveRequest<RequestLine>,
-    late: Option<&LateEntry>,
-) -> Booked {
     let lines = resolve(node, origin, request.from.as_deref(), &request.lines)?;
-    booking::transfer_as_of(node, origin, location(node, origin.member, request.to.as_deref())?, &lines, late)
+    booking::transfer(node, origin, location(node, origin.member, request.to.as_deref())?, &lines)
 }
 
 /// Books a write-off.
