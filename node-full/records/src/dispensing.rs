@@ -158,12 +158,30 @@ impl PatientRecordStore {
         returned: u16,
         (outstanding, unit): (Option<u16>, Option<&str>),
     ) -> Result {
+        self.set_returned(context, key, (returned, outstanding, unit), |recorded| Ok(recorded < returned))
+    }
+
+    /// Like [`Self::record_return_in`], and also follows a correction that has reduced a return.
+    ///
+    /// `is_current` gets the recorded quantity, and runs while nobody else can write the record. It must return false if
+    /// the arguments are out of date.
+    pub fn set_returned(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        (returned, outstanding, unit): (u16, Option<u16>, Option<&str>),
+        is_current: impl FnOnce(u16) -> Result<bool>,
+    ) -> Result {
         self.transaction(|storage| {
-            let Some(link) = storage.read_link(key)?.filter(|link| link.returned < returned) else {
+            let Some(link) = storage.read_link(key)? else { return Ok(()) };
+            if (link.returned == returned && unit.is_none()) || !is_current(link.returned)? {
+                return Ok(());
+            }
+            let (newest, next) = storage.revision(context, link.record)?;
+            let Some(revised) = with_outstanding(&newest, [link.returned, returned], outstanding, unit)? else {
                 return Ok(());
             };
-            let (newest, next) = storage.revision(context, link.record)?;
-            self.write(storage, context, (link.record, next), with_outstanding(&newest, outstanding, unit)?)?;
+            self.write(storage, context, (link.record, next), revised)?;
             storage.save_link(key, &DispensingRecordRef { returned, ..link })
         })
     }
@@ -267,21 +285,35 @@ impl RecordTransaction<'_> {
 }
 
 /// Returns the record with its quantity set to `outstanding`, or marked as entered in error if that is `None`. Other
-/// elements are unchanged.
+/// elements are unchanged. Returns `None` if it already shows the `returned` quantity.
 ///
 /// A record with quantity 0 still appears in recall searches, because the patient did have the medicine. A
 /// vaccine that came back in full was never administered, so its record is marked as entered in error.
-fn with_outstanding(record: &FhirResource, outstanding: Option<u16>, unit: Option<&str>) -> Result<FhirResource> {
+fn with_outstanding(
+    record: &FhirResource,
+    [recorded, returned]: [u16; 2],
+    outstanding: Option<u16>,
+    unit: Option<&str>,
+) -> Result<Option<FhirResource>> {
     let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
     let is_vaccine = record.kind() == FhirResourceType::Immunization;
     let element = if is_vaccine { "doseQuantity" } else { "quantity" };
-    if outstanding.is_none_or(|left| is_vaccine && left == 0) {
+    let is_void = outstanding.is_none_or(|left| is_vaccine && left == 0);
+    let old_unit = members.get(element).and_then(|it| it.get("unit")?.as_str());
+    let is_converted = !is_void && recorded > 0 && unit.is_some() && unit != old_unit;
+    if recorded == returned && !is_converted {
+        return Ok(None);
+    }
+    if is_vaccine && (returned < recorded || is_converted) {
+        members.insert("status".into(), "completed".into());
+    }
+    if is_void {
         members.insert("status".into(), "entered-in-error".into());
     } else if let Value::Object(quantity) = members.entry(element).or_insert_with(|| json!({})) {
         quantity.insert("value".into(), outstanding.into());
         quantity.extend(unit.map(|unit| ("unit".into(), unit.into())));
     }
-    FhirResource::stored(record.kind(), &Value::Object(members).to_string())
+    FhirResource::stored(record.kind(), &Value::Object(members).to_string()).map(Some)
 }
 
 /// Returns the record with another batch. A vaccination states it twice: itself, and in its pack.

@@ -207,12 +207,12 @@ impl ConvertArgs {
     }
 }
 
-/// A mistaken write-off or return to the supplier.
+/// A mistaken write-off or return.
 #[derive(Debug, Args, serde::Serialize)]
 pub(crate) struct ReverseEntryArgs {
     /// The entry's number, as `stock journal` shows it.
     entry: u64,
-    /// The packs that really left, if only the quantity was wrong.
+    /// The packs that really left or came back, if only the quantity was wrong.
     #[arg(long)]
     quantity: Option<u64>,
     /// The tablets or other units of opened packs, in addition to the quantity.

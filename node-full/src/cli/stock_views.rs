@@ -51,7 +51,7 @@ pub(crate) enum StockViewCommand {
     CorrectBatch(CorrectDispensingArgs),
     /// Convert a counted batch to the corrected pack size of its medicine.
     Convert(ConvertArgs),
-    /// Reverse a write-off of counted stock, or its return to the supplier.
+    /// Reverse a write-off of counted stock, its return to the supplier, or a patient's return.
     Reverse(ReverseEntryArgs),
 }
 

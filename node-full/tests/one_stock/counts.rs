@@ -34,7 +34,7 @@ async fn count(staff: Staff<'_>, location: Option<&str>, found: &[(&str, u32)]) 
     staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Monthly" })).await;
 }
 
-async fn on_hand_and_usable(staff: Staff<'_>) -> [i64; 2] {
+pub(super) async fn on_hand_and_usable(staff: Staff<'_>) -> [i64; 2] {
     [staff.balanced_units(&gtin(1)).await, staff.units(&gtin(1), "usable").await]
 }
 
@@ -60,7 +60,8 @@ async fn held_units_that_a_count_misses_stay_held_wherever_they_turn_up() {
         assert_eq!(on_hand_and_usable(staff).await, [210, 160], "{counts:?}");
         count(staff, STORE, &[("A1", 30), ("B2", 1)]).await;
         let [on_hand, usable] = on_hand_and_usable(staff).await;
-        assert_eq!(on_hand - usable, 50, "{counts:?}");
+        // A surplus in another line may have had another cause.
+        assert_eq!(on_hand - usable, if counts[1] == (WARD, 5, 0) { 50 } else { 100 }, "{counts:?}");
     }
 }
 
@@ -127,12 +128,16 @@ async fn a_shortfall_may_be_the_late_receipt_of_another_batch() {
         let staff = Staff::of(&node, HOSPITAL);
         stock_up(staff, 10).await;
         let path = as_of_now(&node, "/v1/goods-in");
-        staff
+        let done = staff
             .post(DISPENSE, with(request(&staff.patient().await, &gtin(1), packs(given)), "allow_shortfall", true))
             .await;
         staff.post(&path, json!({ "lines": [{ "code": batch_code(&gtin(1), "B2"), "quantity": 10 }] })).await;
         assert_eq!(staff.affected(&gtin(1), "B2").await, [0, possible]);
         assert_eq!(staff.tasks().await.len() as u64, possible);
+        assert_eq!(staff.balanced_units(&gtin(1)).await, 200 - 10 * given as i64);
+        staff.post(&format!("{DISPENSE}/undo"), json!({ "dispensing": done["id"] })).await;
+        let lines = staff.get("/v1/stock/lines").await;
+        assert_eq!([0, 1].map(|at| &lines["lines"][at]["on_hand"]["value"]), [100, 100]);
     }
 }
 

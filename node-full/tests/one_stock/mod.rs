@@ -18,6 +18,7 @@ mod mixed_stock;
 mod model;
 mod months;
 mod opening;
+mod patient_returns;
 mod prescription_copies;
 mod prescription_model;
 mod prescription_suite;

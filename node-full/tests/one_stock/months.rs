@@ -3,6 +3,7 @@
 use super::{
     HOSPITAL, Staff, batch_code, gtin,
     late::as_of_now,
+    patient_returns::take_back,
     prescriptions::{DISPENSE, packs, request, with},
     removals::removal,
     tablets, trace_code,
@@ -171,7 +172,17 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
             let fill =
                 |product| with(orders[pair + usize::from(product == faulty)].clone(), "quantity", packs(count.into()));
             let give = async |product| staff.post(DISPENSE, fill(product)).await;
-            match below(13) {
+            match below(14) {
+                11 => {
+                    for (product, typed) in [(clean, count - 1), (faulty, count)] {
+                        let body = json!({ "dispensing": give(product).await["id"], "quantity": packs(typed.into()) });
+                        if typed > 0 {
+                            let entry = take_back(staff, product, body).await;
+                            mistakes.extend((product == faulty).then_some(Mistake::Removal(entry, count - 1)));
+                        }
+                    }
+                    on_shelf -= 1;
+                }
                 kind @ (9 | 10) => {
                     let path = ["/v1/stock/write-off", "/v1/stock/return"][step % 2];
                     staff.post(path, removal(clean, count)).await;

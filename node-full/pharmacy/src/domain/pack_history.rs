@@ -146,7 +146,7 @@ impl DispensingHistory {
                 dispensing.returned = dispensing.returned.saturating_add(units).min(dispensing.amount);
                 // An undo of the rest is always the last reversal.
                 dispensing.returned_by.get_or_insert(request);
-                self.undoable = self.undoable.filter(|undoable| *undoable != position);
+                self.undoable = self.undoable.filter(|undoable| units == 0 || *undoable != position);
             }
         }
         Ok(())
@@ -254,6 +254,11 @@ impl<'a> HistoryReader<'a> {
 pub(crate) fn quantity_left(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Quantity> {
     let history = HistoryReader::new(index).read(pack)?;
     Ok(own::pack_contents_of(index, member, &pack.product, history.full)?.quantity(history.leaf.quantity_left))
+}
+
+/// Returns true if units of a pack have come back as counted stock.
+pub(crate) fn has_loose_returns(rows: &impl Readable, pack: &PackId) -> Result<bool> {
+    LOOSE_RETURNS.under(rows, pack).values().try_fold(false, |found, row| Ok(found || row?.0 > 0))
 }
 
 fn index_error() -> NodeError {

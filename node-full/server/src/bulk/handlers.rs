@@ -69,9 +69,11 @@ pub(crate) async fn write_off(
     })
 }
 
-/// Reverses a write-off or a return to the supplier.
-pub(crate) async fn reverse(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    book(&app.node, &context, &bytes, removal::reverse)
+/// Reverses a write-off or a return.
+pub(crate) async fn reverse(State(app): State<SharedState>, context: MemberContext, bytes: Bytes) -> HandlerResult {
+    let request = request::json(&context, &bytes)?;
+    let call = request::member_request(&context)?;
+    Ok(created(block_in_place(|| removal::reverse(&app.node, &app.records, call, &request))?))
 }
 
 /// Books a return to the supplier.

@@ -32,7 +32,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .body::<StockWriteOffRequest<RequestLine>>()
         .returns::<JournalPage>(),
     Route::post("/v1/stock/reverse", |method| on(method, handlers::reverse))
-        .summary("Reverses a write-off of counted stock, or its return to the supplier")
+        .summary("Reverses a write-off of counted stock, its return to the supplier, or a patient's return")
         .staff(&[Pharmacist, Qa])
         .members(SUPPLY_CHAIN)
         .body::<EntryReversal>()

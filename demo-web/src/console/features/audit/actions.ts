@@ -59,7 +59,11 @@ export const ACTIONS: readonly Action[] = [
     ["Cancel the registration of packs", "注销误登记的追溯码"],
     "Cancelled the registration of packs",
   ],
-  ["POST /v1/stock/reverse", ["Reverse a write-off or return", "冲红报损或退货"], "Reversed a write-off or return"],
+  [
+    "POST /v1/stock/reverse",
+    ["Reverse a write-off or return", "冲红报损、退货或退药"],
+    "Reversed a write-off or return",
+  ],
   ["POST /v1/stock/convert", ["Convert a batch’s pack size", "换算包装规格"], "Converted a batch’s pack size"],
   ["POST /v1/dispensings/correct", ["Correct a dispensing’s batch", "更正发药批号"], "Corrected a dispensing’s batch"],
   ["POST /v1/packs/correct-batch", ["Correct a pack’s batch", "更正追溯码的批号"], "Corrected a pack’s batch"],

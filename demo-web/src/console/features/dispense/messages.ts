@@ -322,7 +322,10 @@ export const REVERSAL_MESSAGES = defineMessages({
   returnedQuantity: ["Quantity returned", "退药数量"],
   dispensing: ["Dispensing", "发药记录"],
   chooseOne: ["Choose the dispensing", "请选择发药记录"],
-  nothing: ["Nothing is left to undo or return", "没有可撤销或退药的发药记录"],
+  nothing: [
+    "Nothing is left to undo or return. A mistaken return is reversed on the stock card.",
+    "没有可撤销或退药的发药记录。退药有误的，请在库存流水中冲红。",
+  ],
   patientUnavailable: ["Patient could not be loaded", "患者信息加载失败"],
   noRecord: [
     "If another system wrote the patient's record, correct it there too.",

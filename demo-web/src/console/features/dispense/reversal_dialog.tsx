@@ -76,7 +76,7 @@ export function ReversalDialog({
     queryKey: ["undo-candidates", source, wanted],
     queryFn: async () =>
       (await listDispensings(source, isWanted)).filter(
-        (found) => outstanding(found) > 0 && (wanted === undefined || isWanted(found)),
+        (found) => (kind === "correct" || outstanding(found) > 0) && (wanted === undefined || isWanted(found)),
       ),
     // After a lost response the same request must be sent again, so the list must not change under the form.
     staleTime: "static",

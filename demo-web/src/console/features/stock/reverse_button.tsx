@@ -8,11 +8,12 @@ import { COMMON } from "../../i18n/common.js";
 import { formatTime } from "../../i18n/format.js";
 import { defineMessages, useMessages } from "../../i18n/messages.js";
 
-/** Reverses the write-off or the return to the supplier with this journal number, or corrects its quantity. */
+/** Reverses the write-off or the return with this journal number, or corrects its quantity. */
 export function ReverseButton({ number, entry }: { number: number; entry: Schema<"StockCardEntry"> }): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const [isOpen, setOpen] = useState(false);
+  const amountLabel = t(entry.reversal ? "returned" : "amount");
   const submit = ({ reason, amount }: { reason: string; amount?: PacksAndUnits }): Promise<unknown> =>
     api.POST("/v1/stock/reverse", { body: { entry: number, reason, ...amount } });
   return (
@@ -27,9 +28,9 @@ export function ReverseButton({ number, entry }: { number: number; entry: Schema
               {formatTime(entry.time_ms)} · {printable(entry.lot)} · <QuantityText quantity={entry.change} />
             </strong>
           </p>
-          <p>{t("effect")}</p>
-          <Form.Item name="amount" label={t("amount")} extra={t("amountHint")}>
-            <QuantityInput label={t("amount")} contents={entry.change} />
+          <p>{t(entry.reversal ? "returnEffect" : "effect")}</p>
+          <Form.Item name="amount" label={amountLabel} extra={t("amountHint")}>
+            <QuantityInput label={amountLabel} contents={entry.change} />
           </Form.Item>
           <Form.Item name="reason" label={common("reason")} rules={[{ required: true, whitespace: true }]}>
             <Input autoComplete="off" />
@@ -47,6 +48,11 @@ const MESSAGES = defineMessages({
     "实际未出库的药品恢复库存并先行隔离，由质量管理人员放行。",
   ],
   amount: ["Quantity that really left", "实际出库数量"],
+  returnEffect: [
+    "The stock, the patient's record and the prescription follow the right quantity.",
+    "库存、患者用药记录和处方余量按实际退药数量更正。",
+  ],
+  returned: ["Quantity that really came back", "实际退药数量"],
   amountHint: [
     "The right total of the original entry, whatever was corrected since. Leave it empty to reverse all of it.",
     "请填写原记录的正确总数，不是差额；整笔冲红的不必填写。",

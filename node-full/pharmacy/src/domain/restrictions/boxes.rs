@@ -1,6 +1,6 @@
 //! Remembers what a member has learned about single boxes, whether or not the ledger has them.
 
-use crate::domain::pack_history::LOOSE_RETURNS;
+use crate::domain::pack_history::has_loose_returns;
 use medproof_basics::{
     db::{Table, Transaction},
     error::Result,
@@ -76,7 +76,7 @@ pub(crate) fn is_suspect(index: &LedgerIndex<'_>, member: MemberId, pack: &PackI
     }
     let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(true) };
     let is_usable = match leaf.state.known() {
-        Some(State::Dispensed) => LOOSE_RETURNS.under(index.view(), pack).first()?.is_some(),
+        Some(State::Dispensed) => has_loose_returns(index.view(), pack)?,
         state => matches!(state, Some(State::Active | State::PartlyDispensed)),
     };
     Ok(leaf.is_taken_back() || leaf.is_returned_outside() || is_usable)

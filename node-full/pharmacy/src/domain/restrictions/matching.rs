@@ -13,7 +13,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::{links, own, synonyms},
-    pack_history::LOOSE_RETURNS,
+    pack_history::has_loose_returns,
 };
 use medproof_basics::{
     db::{Table, Transaction},
@@ -214,8 +214,8 @@ impl<'a> Matcher<'a> {
     fn may_be_box(&self, goods: &Goods, serial: &Serial, mut lot: Option<LotKey>) -> Result<Coverage> {
         for product in &goods.products {
             let pack = PackId { product: product.clone(), serial: serial.clone() };
-            let is_tracked = boxes::recorded_batch(&self.index, &pack)?.is_some()
-                && LOOSE_RETURNS.under(self.index.view(), &pack).first()?.is_none();
+            let is_tracked =
+                boxes::recorded_batch(&self.index, &pack)?.is_some() && !has_loose_returns(self.index.view(), &pack)?;
             let is_set_aside =
                 goods.extent == Extent::Units && stock_holds::on_box(&self.index, self.member, &pack)?.is_some();
             if is_tracked || is_set_aside {

@@ -27,7 +27,8 @@ struct Pack<'a> {
     net: i64,
     /// The same for whole packs.
     net_whole: i64,
-    has_return: bool,
+    /// The units of each return, and whether it was of a part.
+    returns: Vec<(i64, bool)>,
     last: Option<SaleLine>,
     listed: Option<PackId>,
     rows: Vec<&'a UploadedCode>,
@@ -123,6 +124,9 @@ fn add_list<'a>(
 impl Pack<'_> {
     fn add(&mut self, line: SaleLine) {
         self.units += line.quantity.value;
+        if line.kind == SaleKind::Return && line.quantity.value > 0 && self.reduce_return(line.quantity.value) {
+            return;
+        }
         self.net += line.quantity.value.signum();
         self.net_whole += if line.is_split { 0 } else { line.quantity.value.signum() };
         match line.kind {
@@ -131,8 +135,20 @@ impl Pack<'_> {
                 self.last = Some(line);
             }
             SaleKind::Undo => self.dispensings = self.dispensings.saturating_sub(1),
-            SaleKind::Return => self.has_return = true,
+            SaleKind::Return => {
+                self.returns.extend((line.quantity.value < 0).then_some((-line.quantity.value, line.is_split)))
+            }
         }
+    }
+
+    /// Takes corrected units out of the newest return that has them. Returns false if the period has none.
+    fn reduce_return(&mut self, units: i64) -> bool {
+        let Some((returned, is_split)) = self.returns.iter_mut().rfind(|it| it.0 >= units) else { return false };
+        *returned -= units;
+        self.net += i64::from(*returned == 0);
+        self.net_whole += i64::from(!std::mem::replace(is_split, true));
+        self.returns.retain(|it| it.0 > 0);
+        true
     }
 
     /// Returns the finding, and the time of a dispensing outside the period.
@@ -145,7 +161,7 @@ impl Pack<'_> {
             Some(_) if has_failure && (!has_success || listed < self.net) => Some(FindingKind::NotUploaded),
             Some(_) if listed < self.net => Some(FindingKind::Missing),
             Some(_) if listed == self.net => self.judge_parts(),
-            Some(_) if self.has_return => Some(FindingKind::Returned),
+            Some(_) if !self.returns.is_empty() => Some(FindingKind::Returned),
             Some(_) if self.dispensings > 0 => Some(FindingKind::Doubled),
             Some(id) => return self.judge_by_ledger(books, id).map(Some),
         };
@@ -177,7 +193,7 @@ impl Pack<'_> {
         if whole > 1 {
             Some(FindingKind::Doubled)
         } else {
-            (differs && !self.has_return).then_some(FindingKind::SplitDiffers)
+            (differs && self.returns.is_empty()).then_some(FindingKind::SplitDiffers)
         }
     }
 

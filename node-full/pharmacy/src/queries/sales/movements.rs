@@ -9,6 +9,7 @@ use super::{
     holding::{Amount, Holding, difference},
     origin::{Origin, OriginReader, Purchase},
     removals::{Removal, RemovalKind},
+    types::SaleKind,
 };
 use crate::domain::{
     medicines::{
@@ -415,15 +416,17 @@ impl Batch {
     fn sale_cost(&mut self, books: &Books, movement: &Movement) -> Result<Option<UnitValue>, Problem> {
         let (sold_at, current) = (handovers::sold_at(books, movement)?, self.account.holding.cost);
         let is_earlier = |at: &Position| discriminant(at) == discriminant(&sold_at) && *at <= sold_at;
+        let is_return = sold_at != position(&movement.row)
+            && handovers::read(books, movement)?.iter().any(|it| it.kind == SaleKind::Return);
         // A dispensing from a corrected batch is out of order, and has a cost of its own.
-        if movement.flows.dispensed > 0 && sold_at != position(&movement.row) {
+        if movement.flows.dispensed > 0 && sold_at != position(&movement.row) && !is_return {
             self.moved_costs.insert(sold_at, current);
         }
         if let Some(cost) = self.moved_costs.get(&sold_at) {
             return Ok(*cost);
         }
         let earlier = self.sale_costs.iter().rfind(|(at, _)| is_earlier(at)).map(|(_, cost)| *cost);
-        if movement.flows.dispensed < 0 {
+        if movement.flows.dispensed < 0 || is_return {
             return Ok(earlier.unwrap_or(current));
         }
         self.sale_costs.extend((earlier != Some(current)).then_some((sold_at, current)));

@@ -145,11 +145,15 @@ pub(super) fn handovers(
 
 /// Tells a patient's return from an undo, and adds the undo's reason.
 fn describe_reversal(book: &StockBook, member: MemberId, row: &CardRow, entry: &mut CardEntry) -> Result<(), Problem> {
-    if entry.kind != "dispensed" || entry.change.value <= 0 {
+    // A correction that reduces a return has a reason.
+    if entry.kind != "dispensed" || (entry.change.value <= 0 && entry.document.is_none()) {
         return Ok(());
     }
     let found = handovers(book, member, row, entry)?.pop();
-    entry.reversal = Some(found.as_ref().map_or(SaleKind::Undo, |it| it.kind));
+    let kind = found.as_ref().map_or(SaleKind::Undo, |it| it.kind);
+    entry.reversal = (entry.change.value > 0 || kind == SaleKind::Return).then_some(kind);
+    entry.removal =
+        (kind == SaleKind::Return && !row.key.is_serialised && entry.change.value > 0).then_some(row.position);
     if let Some(undone) = found.filter(|it| it.kind == SaleKind::Undo)
         && let Some(reason) = controlled::UNDO_REASONS.get(book.rows(), &(member, undone.id))?
     {

@@ -93,7 +93,7 @@ pub struct CardEntry {
     /// The second person who confirmed it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub countersigner: Option<String>,
-    /// The number of its journal entry, for a write-off or a return to the supplier. `POST /v1/stock/reverse` takes it.
+    /// The number of its journal entry, for a write-off or a return. `POST /v1/stock/reverse` takes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removal: Option<u64>,
     /// The supplier and the delivery note, or the reason.

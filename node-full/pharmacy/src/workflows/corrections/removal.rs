@@ -1,4 +1,4 @@
-//! Reverses a write-off of counted stock or its return to the supplier, or corrects the quantity.
+//! Reverses a write-off of counted stock, its return to the supplier or a patient's return, or corrects the quantity.
 
 use crate::domain::{
     controlled,
@@ -13,53 +13,66 @@ use crate::domain::{
             location,
             writer::{self, JournalWriter},
         },
-        types::{EntryDetails, JournalEntry},
+        types::{EntryDetails, EntryKind, JournalEntry},
     },
     trade::service::orders::receipts::Purchase,
 };
+use crate::workflows::dispensing::service::return_correction::ReturnCorrection;
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
-use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_platform::{
+    api::{invalid, names, problem::Problem},
+    submit::call::MemberRequest,
+};
+use medproof_records::PatientRecordStore;
 use medproof_rules::body::SiteId;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-/// A request to reverse a write-off or a return to the supplier.
+/// A request to reverse a write-off or a return.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EntryReversal {
     /// The number of its entry in the stock journal.
     entry: u64,
-    /// The packs that really left, if only the quantity was wrong.
+    /// The packs that really left or came back, if only the quantity was wrong.
     quantity: Option<u64>,
-    /// The further base units that really left.
+    /// The further base units.
     loose_units: Option<u32>,
     /// The reason.
     reason: String,
 }
 
 /// Books the difference from the right quantity, and returns the new entries.
-pub fn reverse(node: &Node, booking: Booking<'_>, request: &EntryReversal) -> Result<Vec<JournalEntry>, Problem> {
-    let member = booking.member;
+pub fn reverse(
+    node: &Node,
+    records: &PatientRecordStore,
+    call: MemberRequest<'_>,
+    request: &EntryReversal,
+) -> Result<Vec<JournalEntry>, Problem> {
+    let member = call.caller.member;
+    let booking = Booking { member, staff: &call.caller.subject, request: call.id };
     let reason = checked_text("reason", Some(&request.reason))?.ok_or_else(|| invalid::missing("reason"))?;
     let refusal = || invalid::value("entry", &request.entry.to_string(), "invalid.entry-reversal");
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let exists = (1..=Head::read(&view, member)?.count).contains(&request.entry);
     let entry = exists.then(|| journal::entry(&view, member, request.entry)).transpose()?;
-    let entry = entry.filter(JournalEntry::is_removal).ok_or_else(refusal)?;
+    let entry = entry.filter(|it| it.is_removal() || it.kind == EntryKind::PatientReturn).ok_or_else(refusal)?;
     let batch = Batch::find(&index, &names::product(&entry.product)?, &names::lot(&entry.lot)?)?;
     let site = SiteId(entry.site);
     controlled::require_countersigner(&index, member, [&batch.product])?;
+    let right = Amount { packs: request.quantity.unwrap_or(0), loose: request.loose_units.unwrap_or(0).into() };
+    let right = Some(right).filter(|it| it.packs > 0 || it.loose > 0);
+    if entry.kind == EntryKind::PatientReturn {
+        return ReturnCorrection { entry: &entry, right, details: details(&entry, &reason) }.book(node, records, call);
+    }
     let purchase = entry.details.order.as_ref().map(|order| Purchase::find(node, member, order)).transpose()?;
     let entries = writer::commit(node, booking, entry.kind, |journal| {
         location::require_known(node, journal.tx, member, site)?;
         let contents = journal.stock(&batch, site)?.contents;
         let root = Correction::root(journal.tx, member, entry.number)?;
         let booked = -journal.net_units((&batch, site), root, Some(entry.kind))?;
-        let right = match (request.quantity.unwrap_or(0), request.loose_units.unwrap_or(0)) {
-            (0, 0) => 0,
-            (packs, loose) => Amount { packs, loose: loose.into() }.units(contents)?,
-        };
+        let right = right.map_or(Ok(0), |it| it.units(contents))?;
         if booked <= 0 || booked == right {
             return Err(refusal());
         }
@@ -87,7 +100,7 @@ fn book(
     let site = SiteId(entry.site);
     let before = journal.stock(batch, site)?.units;
     let time_ms = Moment::time_of(journal.tx, journal.booking.member, entry)?;
-    let details = EntryDetails { reason: Some(format!("#{} {reason}", entry.number)), ..entry.details.clone() };
+    let details = details(entry, &reason);
     journal.correct_quantity(entry.kind, (batch, site), (root, time_ms), (booked - right, right > 0), details)?;
     journal.forget_returned(root)?;
     let is_counted = journal.count_after(batch, site, root)?.is_some();
@@ -104,4 +117,8 @@ fn book(
         journal.reopen_mixes(batch, site, time_ms)?;
     }
     Ok(())
+}
+
+fn details(entry: &JournalEntry, reason: &str) -> EntryDetails {
+    EntryDetails { reason: Some(format!("#{} {reason}", entry.number)), ..entry.details.clone() }
 }

@@ -290,12 +290,12 @@ pub(super) fn update_record(
         let caller = sync::actor_of(node, member, &Digest(request))?.caller(member);
         let outstanding = (!dispensing.is_mistake).then_some(dispensing.amount - dispensing.returned);
         let unit = Some(unit.name(1, Language::English));
-        records.record_return_in(
-            AccessContext { caller: &caller, now },
-            &key,
-            dispensing.returned,
-            (outstanding, unit),
-        )?;
+        let is_current = |_| {
+            let newest = Dispensing::find(&node.view(), member, &Digest(dispensing.id))?;
+            Ok(newest.is_some_and(|it| it.returned_by == dispensing.returned_by))
+        };
+        let state = (dispensing.returned, outstanding, unit);
+        records.set_returned(AccessContext { caller: &caller, now }, &key, state, is_current)?;
     }
     // A link without a record is sealed with a missing key file, so its record stays due.
     if record.is_some() || !records.is_linked(&key)? {

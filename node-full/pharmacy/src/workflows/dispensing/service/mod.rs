@@ -17,6 +17,7 @@ mod late;
 pub mod lost;
 mod record;
 pub mod reported;
+pub(crate) mod return_correction;
 mod returned_box;
 pub mod returns;
 pub mod sync;

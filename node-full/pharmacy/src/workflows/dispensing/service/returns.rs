@@ -123,8 +123,13 @@ fn append(
     let units = u64::from(amount) * factor;
     journal.append_patient_return((&batch, site), (id, Some(pack)), units, late)?;
     journal.reopen_mixes(&batch, site, dispensing.head.time.0)?;
-    LOOSE_RETURNS.insert(journal.tx, &key, &(earlier + amount, journal.booking.request))?;
-    Ok(RECORDS_DUE.insert(journal.tx, &(member, pack.clone(), *id, earlier + amount), &())?)
+    set_loose(journal, key, earlier + amount)
+}
+
+/// Stores the units that have come back from a pack's dispensing, and marks its record as due.
+pub(super) fn set_loose(journal: &JournalWriter<'_>, key: (PackId, Digest), units: u16) -> Result<(), Problem> {
+    LOOSE_RETURNS.insert(journal.tx, &key, &(units, journal.booking.request))?;
+    Ok(RECORDS_DUE.insert(journal.tx, &(journal.booking.member, key.0, key.1, units), &())?)
 }
 
 /// The returns that the patient's record may not show yet: the pack, the dispensing and the units returned so far.

@@ -185,12 +185,12 @@ pub(super) fn update_record(
         let actor = actor_of(node, member, request)?;
         let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
         let outstanding = Some(dispensing.outstanding()).filter(|_| !is_mistake);
-        records.record_return(
-            AccessContext { caller: &actor.caller(member), now },
-            &key,
-            dispensing.returned,
-            outstanding,
-        )?;
+        let is_current = |_| {
+            let history = HistoryReader::new(&LedgerIndex::new(&node.view())).read(pack)?;
+            Ok(history.find(&dispensing.id).is_some_and(|it| it.returned == dispensing.returned))
+        };
+        let state = (dispensing.returned, outstanding, None);
+        records.set_returned(AccessContext { caller: &actor.caller(member), now }, &key, state, is_current)?;
     }
     Ok(record)
 }

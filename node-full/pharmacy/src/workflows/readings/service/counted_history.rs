@@ -150,6 +150,14 @@ impl<'a> BatchHistory<'a> {
         let fate = match entry.kind {
             EntryKind::Dispense | EntryKind::Receipt if !entry.corrects_receipt() => StockFate::Dispensed,
             EntryKind::SupplierReturn => StockFate::SentOn,
+            // A corrected return: the patient has kept these units.
+            EntryKind::PatientReturn => {
+                let earlier = entry.details.dispensing.as_ref().and_then(|id| self.dispensings.get(id));
+                if let Some(goods) = earlier.and_then(|at| self.departures.get_mut(*at)?.stock.goods.as_mut()) {
+                    goods.units += units;
+                }
+                return;
+            }
             _ => {
                 self.moving = stays;
                 return;

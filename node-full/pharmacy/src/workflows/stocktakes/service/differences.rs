@@ -6,7 +6,10 @@ use super::{
 };
 use crate::{
     domain::{
-        medicines::{service::own, types::quantity::PackContents},
+        medicines::{
+            service::{links, own},
+            types::quantity::PackContents,
+        },
         pack_history::HistoryReader,
         stock::{
             counted as bulk,
@@ -220,7 +223,8 @@ fn counts(
     for entry in first.into_iter().flat_map(|after| bulk::service::entries(node, id.member, after)) {
         let entry = entry?;
         if Some(entry.site) == site && entry.kind == EntryKind::Receipt {
-            reopen_surpluses(&mut counts, &entry, Moment::of_entry(&node.view(), id.member, entry.number)?)?;
+            let codes = links::products(index, id.member, &names::product(&entry.product)?)?;
+            reopen_surpluses(&mut counts, (&entry, &codes), Moment::of_entry(&node.view(), id.member, entry.number)?)?;
         }
         if Some(entry.site) == site
             && let Some((count, contents, open)) =
@@ -257,9 +261,13 @@ fn counts(
 }
 
 /// Asks again for each count whose surplus may be the goods of a late receipt of another batch.
-fn reopen_surpluses(counts: &mut Counts, receipt: &JournalEntry, arrival: Moment) -> Result<(), Problem> {
+fn reopen_surpluses(
+    counts: &mut Counts,
+    (receipt, codes): (&JournalEntry, &[ProductCode]),
+    arrival: Moment,
+) -> Result<(), Problem> {
     let batch = (names::product(&receipt.product)?, names::lot(&receipt.lot)?);
-    for (_, (count, ..)) in counts.iter_mut().filter(|((product, lot), _)| *product == batch.0 && *lot != batch.1) {
+    for (_, (count, ..)) in counts.iter_mut().filter(|(line, _)| codes.contains(&line.0) && **line != batch) {
         if receipt.number > count.journal_position && arrival.precedes(count.journal_position, count.time_ms) {
             count.found = count.found.filter(|found| *found <= count.booked);
         }

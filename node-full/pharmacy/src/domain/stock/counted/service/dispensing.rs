@@ -386,29 +386,43 @@ impl Dispensing {
             Reversal::Restock(wanted) | Reversal::OnHold(Some(wanted)) => wanted.units(contents)?.unsigned_abs(),
             Reversal::Mistake | Reversal::OnHold(None) => amount - returned,
         };
-        if returned == amount || returned + units > amount {
-            return Err(Problem::new(if returned == amount { Rule::UndoNothing } else { Rule::QuantityOver }));
+        if returned == amount {
+            return Err(Problem::new(Rule::UndoNothing));
         }
         let lacking = shortfall.saturating_sub(self.opened_units);
-        let count = |units: u64| u16::try_from(units).map_err(|_| too_large());
-        if units.is_multiple_of(factor) {
-            self.returned += count(units / factor)?;
-        } else {
-            (self.amount, self.returned, self.shortfall) = (count(amount)?, count(returned + units)?, count(lacking)?);
-            (self.is_in_units, self.opened_units) = (true, 0);
-        }
+        self.add_returned(signed(units), contents)?;
         Ok((units, lacking.saturating_sub(returned).min(units)))
+    }
+
+    /// Changes the returned amount by a number of base units.
+    pub(crate) fn add_returned(&mut self, change: i64, contents: PackContents) -> Result<(), Problem> {
+        let factor = self.factor(contents);
+        let [amount, returned, shortfall] =
+            [self.amount, self.returned, self.shortfall].map(|count| u64::from(count) * factor);
+        let returned = returned.checked_add_signed(change).filter(|units| *units <= amount);
+        let returned = returned.ok_or_else(|| Problem::new(Rule::QuantityOver))?;
+        let count = |units: u64| u16::try_from(units).map_err(|_| too_large());
+        if !returned.is_multiple_of(factor) {
+            self.amount = count(amount)?;
+            self.shortfall = count(shortfall.saturating_sub(std::mem::take(&mut self.opened_units)))?;
+            self.is_in_units = true;
+        }
+        self.returned = count(returned / self.factor(contents))?;
+        Ok(())
     }
 
     /// Notes that the patient's record shows this state. A later reversal or correction stays due.
     pub(crate) fn mark_recorded(&self, db: &Database) -> Result<(), NodeError> {
         db.write(MemberId(self.member), |tx| {
             let newest = DISPENSINGS.require(tx, &(self.member, self.id))?;
-            if newest.corrected_entry != self.corrected_entry || newest.possible_lots != self.possible_lots {
+            if newest.returned_by != self.returned_by
+                || newest.corrected_entry != self.corrected_entry
+                || newest.possible_lots != self.possible_lots
+            {
                 return RECORDS_DUE.insert(tx, &(self.member, self.id, self.returned), &());
             }
             let due = RECORDS_DUE.under(tx, &(self.member, self.id)).keys().collect::<Result<Vec<_>, _>>()?;
-            due.iter().filter(|key| key.2 <= self.returned).try_for_each(|key| RECORDS_DUE.remove(tx, key))
+            due.iter().try_for_each(|key| RECORDS_DUE.remove(tx, key))
         })
     }
 
@@ -416,7 +430,7 @@ impl Dispensing {
         Self::find(rows, member, id)?.ok_or_else(|| Problem::new(Code::NodeUndoUnknown))
     }
 
-    pub(super) fn save(&self, tx: &Transaction<'_>) -> Result<(), Problem> {
+    pub(crate) fn save(&self, tx: &Transaction<'_>) -> Result<(), Problem> {
         DISPENSINGS.insert(tx, &(self.member, self.id), self)?;
         Ok(RECORDS_DUE.insert(tx, &(self.member, self.id, self.returned), &())?)
     }

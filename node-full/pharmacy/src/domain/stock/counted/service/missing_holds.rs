@@ -1,6 +1,7 @@
 //! Remembers the holds on units that a count did not find, and places them on a surplus of the same medicine.
 //!
-//! Staff may have overlooked the units, or counted them at another location or under their true batch.
+//! Staff may have overlooked the units, or counted them at another location or under their true batch. Any surplus
+//! may have another cause, so the search lasts until they expire, unless their own line finds exactly their number.
 
 use super::{batch::Batch, corrections::Correction, writer::JournalWriter};
 use crate::domain::{
@@ -8,9 +9,12 @@ use crate::domain::{
     restrictions::stock_holds::StoredHold,
     stock::counted::types::{EntryKind, JournalEntry},
 };
-use medproof_basics::db::{Json, Table};
+use medproof_basics::{
+    clock::day_of,
+    db::{Json, Table},
+};
 use medproof_core::identity::{MemberId, ProductCode};
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +26,12 @@ struct MissingUnits {
     searched: u64,
 }
 
+impl MissingUnits {
+    fn is_from(&self, entry: &JournalEntry) -> bool {
+        self.hold.lot.as_ref() == Some(&entry.lot) && self.hold.part.is_some_and(|part| part.site == entry.site)
+    }
+}
+
 impl JournalWriter<'_> {
     /// Notes that `units` under a hold are missing.
     pub(super) fn note_missing(&self, batch: &Batch, hold: StoredHold, units: u64) -> Result<(), Problem> {
@@ -31,11 +41,7 @@ impl JournalWriter<'_> {
 
     /// Puts a medicine's recent surpluses on hold, as far as held units are missing.
     pub(super) fn hold_found(&self, product: &ProductCode) -> Result<(), Problem> {
-        let member = self.booking.member;
-        let mut missing = Vec::new();
-        for code in links::products(&self.index, member, product)? {
-            missing.extend(MISSING.under(self.tx, &(member, code)).collect::<Result<Vec<_>, _>>()?);
-        }
+        let mut missing = self.missing(product)?;
         if missing.is_empty() {
             return Ok(());
         }
@@ -45,12 +51,11 @@ impl JournalWriter<'_> {
             let found = entry.units_at(stock.contents.size()).unsigned_abs();
             let present = self.holds_at(&batch, site)?;
             for (_, it) in missing.iter_mut().filter(|(_, it)| it.searched < entry.number) {
-                let units = it.units.min(found);
-                let is_covered = present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units);
-                let held = if is_covered { units } else { self.copy_hold((&batch, site), &it.hold, units)? };
-                // An earlier surplus may have another cause, so only an exact match elsewhere ends the search.
-                if it.searched > 0 || (found == it.units && !is_covered) {
-                    it.units -= held;
+                if !present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units) {
+                    self.copy_hold((&batch, site), &it.hold, it.units.min(found))?;
+                }
+                if it.searched > 0 && found == it.units && it.is_from(&entry) {
+                    it.units = 0;
                 }
             }
         }
@@ -59,6 +64,35 @@ impl JournalWriter<'_> {
             MISSING.set(self.tx, &key, (rest.units > 0).then_some(&rest))?;
         }
         Ok(())
+    }
+
+    /// Ends the search for up to `units` under the holds that `is_its` selects, because they never existed.
+    pub(super) fn forget_missing(
+        &self,
+        product: &ProductCode,
+        mut units: u64,
+        is_its: impl Fn(&StoredHold) -> bool,
+    ) -> Result<(), Problem> {
+        for (key, it) in self.missing(product)?.into_iter().filter(|(_, it)| is_its(&it.hold)) {
+            let rest = it.units.saturating_sub(units);
+            units = units.saturating_sub(it.units);
+            MISSING.set(self.tx, &key, (rest > 0).then_some(&MissingUnits { units: rest, ..it }))?;
+        }
+        Ok(())
+    }
+
+    /// Lists a medicine's missing units that have not expired.
+    fn missing(&self, product: &ProductCode) -> Result<Vec<(MissingKey, MissingUnits)>, Problem> {
+        let member = self.booking.member;
+        let mut missing = Vec::new();
+        for code in links::products(&self.index, member, product)? {
+            for row in MISSING.under(self.tx, &(member, code.clone())) {
+                let (key, it) = row?;
+                let batch = Batch::find(&self.index, &code, &names::lot(it.hold.lot.as_deref().unwrap_or_default())?)?;
+                missing.extend((batch.expiry(&self.index, member)? >= day_of(self.now)).then_some((key, it)));
+            }
+        }
+        Ok(missing)
     }
 
     fn recent_surpluses(&self, product: &ProductCode) -> Result<Vec<(Batch, JournalEntry)>, Problem> {
@@ -79,7 +113,9 @@ impl JournalWriter<'_> {
     }
 }
 
-/// The missing units, by the journal's length at the count and the hold's ID.
-const MISSING: Table<(MemberId, ProductCode, u64, String), Json<MissingUnits>> = Table::new("stock-missing-hold");
+/// A member, a product, the journal's length at the count, and the hold's ID.
+type MissingKey = (MemberId, ProductCode, u64, String);
+
+const MISSING: Table<MissingKey, Json<MissingUnits>> = Table::new("stock-missing-hold");
 /// Maximum time by which the count that finds the units can precede the one that misses them.
 const MAX_SURPLUS_AGE_MS: u64 = 7 * 86_400_000;

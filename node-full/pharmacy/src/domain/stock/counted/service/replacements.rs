@@ -1,4 +1,4 @@
-//! Recognises a receipt whose goods the books have had as another batch: in a receipt that staff reduce, or in a surplus.
+//! Recognises a receipt whose goods the books have had as another batch: in a reduced receipt, a surplus or a shortfall.
 //!
 //! That corrects a batch number too, so the other batch's patients may have got the new one.
 
@@ -6,14 +6,14 @@ use super::{
     batch::{Batch, signed},
     corrections::{Correction, Moment},
     delivery_note::{IMPORT_NOTE, fold},
-    dispensing::SHORTFALL_REASON,
+    dispensing::{SHORTFALL_REASON, take_shortfalls},
     journal,
     restatement::RESTATEMENTS,
     scan,
     writer::JournalWriter,
 };
 use crate::domain::{
-    medicines::service::links,
+    medicines::service::{links, own::BatchKey},
     stock::counted::types::{EntryKind, JournalEntry},
 };
 use medproof_basics::db::Table;
@@ -60,7 +60,7 @@ impl JournalWriter<'_> {
         line @ (batch, site): (&Batch, SiteId),
         number: u64,
     ) -> Result<(), Problem> {
-        let units = self.net_units(line, number, Some(EntryKind::Receipt))?;
+        let mut units = self.net_units(line, number, Some(EntryKind::Receipt))?;
         let own = self.difference_after(line, number)?;
         if units == 0 || own >= Some(0) {
             return Ok(());
@@ -72,14 +72,60 @@ impl JournalWriter<'_> {
             let surplus = self.difference_after((&other, site), number)?.unwrap_or(0);
             if !other.lot.is_same(&batch.lot) && (surplus > 0 || self.has_shortfall((&other, site), arrival_ms)?) {
                 self.mix([&other, batch], number, &self.entries_since(&other, number)?)?;
+                if own.is_none() {
+                    units -= self.lend([batch, &other], (site, number), units)?;
+                }
             }
             surpluses.extend(own.is_none().then_some((other, surplus)));
         }
         // A small surplus more likely has another cause, and the count left the delivery out.
-        match surpluses.into_iter().filter(|(_, it)| 2 * it > units).min_by_key(|(_, it)| it.abs_diff(units)) {
+        let large = surpluses.into_iter().filter(|(_, it)| units > 0 && 2 * it > units);
+        match large.min_by_key(|(_, it)| it.abs_diff(units)) {
             Some((other, surplus)) => self.take_surplus([&other, batch], (site, number), surplus.min(units)),
             None => Ok(()),
         }
+    }
+
+    /// Covers the shortfalls of `short` with up to `units` of the receipt `number`. Returns the units that this takes.
+    fn lend(&mut self, [late, short]: [&Batch; 2], (site, number): (SiteId, u64), units: i64) -> Result<i64, Problem> {
+        let member = self.booking.member;
+        let receipt = journal::entry(self.tx, member, number)?;
+        let reason = format!("{} → {}", late.lot.as_str(), short.lot.as_str());
+        let available = units.min(signed(self.stock(late, site)?.free()));
+        let mut lent = 0;
+        for (units, details) in take_shortfalls(self, (short, site), number, available)? {
+            let key = (member, details.dispensing.clone().unwrap_or_default(), self.last_number());
+            LOANS.insert(self.tx, &key, &(late.key(member), number, units))?;
+            self.shift([late, short], site, (&receipt, units), &reason)?;
+            let reversal = self.append(EntryKind::Adjustment, short, site, -units, details)?;
+            self.mark(reversal, &receipt, (false, &reason))?;
+            lent += units;
+        }
+        Ok(lent)
+    }
+
+    /// Gives back what [`Self::lend`] took for a dispensing, whose undo has `added` units. Returns those that stay.
+    pub(super) fn repay(
+        &mut self,
+        (short, site): (&Batch, SiteId),
+        dispensed: &JournalEntry,
+        mut added: u64,
+    ) -> Result<u64, Problem> {
+        let member = self.booking.member;
+        let loans = LOANS.under(self.tx, &(member, dispensed.details.dispensing.clone().unwrap_or_default()));
+        for (key, ((_, product, lot), number, units)) in loans.collect::<Result<Vec<_>, _>>()? {
+            LOANS.remove(self.tx, &key)?;
+            let late = Batch::find(&self.index, &product, &lot)?;
+            let is_received = self.net_units((&late, site), number, Some(EntryKind::Receipt))? > 0;
+            if is_received && self.count_after(&late, site, number)?.is_none() {
+                let units = added.min(units.unsigned_abs());
+                let reason = format!("{} → {}", short.lot.as_str(), lot.as_str());
+                self.shift([short, &late], site, (&journal::entry(self.tx, member, number)?, signed(units)), &reason)?;
+                self.extend_holds(&late, site, units, 0)?;
+                added -= units;
+            }
+        }
+        Ok(added)
     }
 
     /// Takes back the surplus of `counted` that was the receipt `number`, so that the total stays as it was counted.
@@ -159,5 +205,7 @@ fn is_same_delivery(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
 
 /// The entries that have reduced a receipt.
 const REDUCTIONS: Table<(MemberId, ProductCode, u64), ()> = Table::new("stock-receipt-reduction");
+/// The late receipt and the units that have covered a shortfall, by the dispensing's ID and the journal's length then.
+const LOANS: Table<(MemberId, String, u64), (BatchKey, u64, i64)> = Table::new("stock-loan");
 /// Maximum time between a reduction and the receipt that replaces it.
 const MAX_GAP_MS: u64 = 7 * 86_400_000;

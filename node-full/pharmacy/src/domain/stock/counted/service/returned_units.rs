@@ -1,12 +1,12 @@
-//! Books the units that a patient has returned, and lets them follow the corrected batch of their dispensing.
+//! Books the units that a patient has returned, corrects their number, and lets them follow the corrected batch of their dispensing.
 //!
 //! Their hold identifies them. Once it is released, they are mixed with the wrong batch's other units.
 
 use super::{
     batch::{Batch, signed},
-    corrections::Correction,
+    corrections::{Correction, Moment},
     dispensing::details,
-    journal, totals,
+    journal, returned_boxes, totals,
     writer::JournalWriter,
 };
 use crate::domain::{
@@ -15,7 +15,7 @@ use crate::domain::{
         stock_holds::{StoredHold, box_name},
         types::HoldReason,
     },
-    stock::counted::types::{EntryKind, JournalEntry},
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
     stock::late::LateEntry,
 };
 use medproof_basics::db::Table;
@@ -23,7 +23,7 @@ use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId},
 };
-use medproof_platform::api::{names, problem::Problem};
+use medproof_platform::api::{invalid, names, problem::Problem};
 use medproof_rules::body::SiteId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,8 +37,96 @@ impl JournalWriter<'_> {
         late: Option<&LateEntry>,
     ) -> Result<(), Problem> {
         self.append_as_of(late, EntryKind::PatientReturn, (batch, site), signed(units), details(id))?;
+        self.hold_returned((batch, site), pack, units)
+    }
+
+    fn hold_returned(&self, line: (&Batch, SiteId), pack: Option<&PackId>, units: u64) -> Result<(), Problem> {
         let hold = StoredHold { returned_box: pack.map(box_name), ..self.new_hold(HoldReason::PatientReturn)? };
-        self.copy_hold((batch, site), &hold, units).map(drop)
+        self.copy_hold(line, &hold, units).map(drop)
+    }
+
+    /// Gives the return `entry` its `right` number of units, which are of `batch` by now. Returns the change.
+    pub(crate) fn correct_return(
+        &mut self,
+        (batch, pack): (&Batch, Option<&PackId>),
+        entry: &JournalEntry,
+        right: i64,
+        details: EntryDetails,
+    ) -> Result<i64, Problem> {
+        let member = self.booking.member;
+        let root = Correction::root(self.tx, member, entry.number)?;
+        let (booked, returns) = self.return_entries(batch, root)?;
+        if booked <= 0 || booked == right {
+            return Err(invalid::value("entry", &entry.number.to_string(), "invalid.entry-reversal"));
+        }
+        let change = right - booked;
+        let mut site = SiteId(entry.site);
+        if change < 0 {
+            site = self.shrink_return((batch, site), pack, &returns, [booked, right])?;
+        }
+        let time_ms = Moment::time_of(self.tx, member, entry)?;
+        self.correct_quantity(entry.kind, (batch, site), (root, time_ms), (change, right > 0), details)?;
+        if site.0 != entry.site && self.count_after(batch, site, root)?.is_some() {
+            self.request_recount(batch, site)?;
+        }
+        self.hold_returned((batch, site), pack, change.max(0).unsigned_abs()).map(|()| change)
+    }
+
+    /// Sums the return `root` and its corrections in any batch, and lists their entries by time.
+    fn return_entries(&self, batch: &Batch, root: u64) -> Result<(i64, BTreeMap<u64, u64>), Problem> {
+        let member = self.booking.member;
+        let since_ms = journal::entry(self.tx, member, root)?.time_ms;
+        let mut units = 0;
+        let mut returns = BTreeMap::new();
+        for batch in self.counted_batches(&batch.product)? {
+            for entry in self.booked_since(&batch, since_ms)? {
+                if entry.kind == EntryKind::PatientReturn && Correction::root(self.tx, member, entry.number)? == root {
+                    let size = self.stock(&batch, SiteId(entry.site))?.contents.size();
+                    units += entry.units.map_or_else(|| entry.units_at(size), |it| it.change);
+                    returns.insert(entry.time_ms, entry.number);
+                }
+            }
+        }
+        Ok((units, returns))
+    }
+
+    /// Takes the units that never came back out of their hold, or out of their released box. Returns their location.
+    fn shrink_return(
+        &self,
+        (batch, arrived_at): (&Batch, SiteId),
+        pack: Option<&PackId>,
+        returns: &BTreeMap<u64, u64>,
+        [booked, right]: [i64; 2],
+    ) -> Result<SiteId, Problem> {
+        let steps = self.steps(returns)?;
+        let remaining = right + steps.iter().map(|(_, change)| change).sum::<i64>();
+        if let Some((removal, _)) = steps.iter().rfind(|(it, _)| remaining < 0 && it.is_removal()) {
+            return Err(invalid::value("entry", &removal.number.to_string(), "invalid.return-removed"));
+        }
+        let is_its = |it: &StoredHold| it.reason == HoldReason::PatientReturn && returns.contains_key(&it.time_ms);
+        let mut holds = Vec::new();
+        for site in batch.sites(self.tx, self.booking.member)? {
+            let its = self.holds_at(batch, site)?.into_iter().filter(|(hold, _)| is_its(hold));
+            holds.extend(its.map(|(hold, units)| (site, hold.id, units)));
+        }
+        let site = holds.iter().map(|it| it.0).min_by_key(|site| *site != arrived_at).unwrap_or(arrived_at);
+        // A count may have shrunk the hold already.
+        let excess = (signed(holds.iter().map(|it| it.2).sum()) - remaining).clamp(0, booked - right);
+        let mut rest = excess.unsigned_abs();
+        for (_, id, units) in holds.iter().rev().filter(|it| it.0 == site) {
+            self.take_from_hold(batch, site, id, rest.min(*units))?;
+            rest = rest.saturating_sub(*units);
+        }
+        if rest > 0 {
+            holds.iter().try_for_each(|it| self.request_recount(batch, it.0))?;
+        }
+        let unheld = booked - right - excess;
+        self.forget_missing(&batch.product, unheld.unsigned_abs(), is_its)?;
+        if let Some(pack) = pack.filter(|_| unheld > 0) {
+            let key = (self.booking.member, pack.clone());
+            returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), -unheld)?;
+        }
+        Ok(site)
     }
 
     /// Remembers the entry `number`, if it has moved or removed units under the hold of a return.

@@ -126,6 +126,7 @@ impl Restocked<'_> {
         if kind == EntryKind::Undo {
             let correction = Correction { original: original.number, change: signed(added), is_amendment };
             added = writer.correct((batch, site), correction, book)?.max(0).unsigned_abs();
+            added = writer.repay((batch, site), original, added)?;
         } else {
             book(writer)?;
         }
