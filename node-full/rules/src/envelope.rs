@@ -64,6 +64,7 @@ pub(crate) fn check_and_decode(
     let Some(kind) = kind::find(head.kind) else { return refuse(Rule::EventKind) };
     require(kind.rules_version <= context.rules_version()?, Rule::EventKind)?;
     require(!kind.senders_of(head.role).is_empty(), Rule::EventSender)?;
+    require(kind.sender_since(head.role) <= context.rules_version()?, Rule::EventSender)?;
     let (mut body, attachment) =
         EventBody::decode_with_attachment(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
     require(attachment.is_empty() || context.rules_version()? >= 3, Rule::EventBody)?;

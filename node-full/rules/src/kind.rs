@@ -33,6 +33,15 @@ impl EventKindDefinition {
         index.and_then(|index| self.senders.get(index)).copied().unwrap_or("")
     }
 
+    /// Returns the rules version that added `role` to the senders, or 0 if they have always had it.
+    pub const fn sender_since(&self, role: MemberRole) -> u32 {
+        match (self.number.0, role.0) {
+            // Wholesalers and pharmacies record outside goods, and correct what they have recorded.
+            (407 | 412 | 509 | 602 | 603, 3 | 5) | (401 | 510 | 1007, 5) => 5,
+            _ => 0,
+        }
+    }
+
     /// Sets the rules version that introduced the kind.
     const fn since(self, rules_version: u32) -> Self {
         Self { rules_version, ..self }
@@ -120,18 +129,18 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(301, "parameters", APPROVED),
     plain(302, "rules-version", APPROVED),
     plain(400, "product-register", ["•", "•", "•", "•", ""]),
-    plain(401, "product-change", ANY_ISSUER_OR_REGULATOR),
+    plain(401, "product-change", ["r i", "i", "i", "i", "i"]),
     plain(402, "product-withdraw", ANY_ISSUER_OR_REGULATOR),
     plain(403, "product-recall", ANY_ISSUER_OR_REGULATOR),
     plain(404, "product-lift", REGULATOR),
     plain(405, "product-alias", ANY_ISSUER_OR_REGULATOR),
     plain(406, "product-recall-reason", ANY_ISSUER_OR_REGULATOR).since(2),
-    plain(407, "product-record", ["•", "", "", "•", ""]).since(3),
+    plain(407, "product-record", ["•", "", "•", "•", "•"]).since(3),
     plain(408, "product-take-over", ["", "•", "", "", ""]).since(3),
     plain(409, "leaflet-file", ANY_ISSUER_OR_REGULATOR).since(3),
     plain(410, "leaflet-publish", ANY_ISSUER_OR_REGULATOR).since(3),
     plain(411, "leaflet-withdraw", ANY_ISSUER_OR_REGULATOR).since(3),
-    plain(412, "product-dispute", ["", "", "", "•", ""]).since(4),
+    plain(412, "product-dispute", ["", "", "•", "•", "•"]).since(4),
     plain(413, "product-consent", REGULATOR).since(4),
     plain(414, "product-give-up", ["", "", "", "i", ""]).since(4),
     plain(500, "lot-release", ISSUER),
@@ -143,16 +152,16 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(506, "lot-recall", ISSUER_OR_REGULATOR),
     plain(507, "lot-lift", REGULATOR),
     plain(508, "lot-recall-reason", ISSUER_OR_REGULATOR).since(2),
-    plain(509, "lot-record", ["•", "i", "", "•", ""]).since(3),
-    plain(510, "lot-correct", ISSUER_OR_REGULATOR).since(3),
+    plain(509, "lot-record", ["•", "i", "•", "•", "•"]).since(3),
+    plain(510, "lot-correct", ["r", "i", "i", "i", "i"]).since(3),
     plain(511, "lot-report", CARE_PROVIDER).since(4),
     plain(512, "lot-report-withdraw", CARE_PROVIDER).since(4),
     plain(513, "lot-report-dismiss", REGULATOR).since(4),
     plain(514, "recall-close", REGULATOR).since(5),
     plain(600, "pack-register", ISSUER),
     plain(601, "pack-alias", ISSUER),
-    plain(602, "pack-record", ["", "", "", "•", ""]).since(3),
-    packs(603, "pack-lot-correct", ["", "", "", "h", ""], AS_HOLDER).since(4),
+    plain(602, "pack-record", ["", "", "•", "•", "•"]).since(3),
+    packs(603, "pack-lot-correct", ["", "", "h", "h", "h"], AS_HOLDER).since(4),
     items(700, "aggregate", HOLDER, AS_HOLDER),
     items(701, "disaggregate", HOLDER, AS_HOLDER),
     plain(702, "dissolve", HOLDER),
@@ -175,7 +184,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     items(1004, "destroy", REGULATOR_OR_HOLDER, AS_HOLDER_OR_REGULATOR),
     items(1005, "stolen", ["r", "h i s", "h i s", "h i s", "h s"], AS_ALL),
     items(1006, "undo", ["s"; 5], AS_SHIPPER),
-    packs(1007, "take-back", ["", "h", "h", "h", ""], AS_HOLDER).since(1),
+    packs(1007, "take-back", HOLDER, AS_HOLDER).since(1),
     packs(1008, "dispense-return", DISPENSER, AS_HOLDER).since(3),
     packs(1009, "return-outside", HOLDER, AS_HOLDER).since(3),
     packs(1010, "lost", HOLDER, AS_HOLDER).since(4),

@@ -267,3 +267,17 @@ fn a_hospital_corrects_its_record_until_another_relies_on_it() {
     ledger.apply_ok(REGULATOR, correct(EXPIRY + 1, EXPIRY));
     assert_eq!(verdict(&ledger, "1727010121S2"), (Overall::Ok, vec![codes::ACTIVE, codes::RECORDED]));
 }
+
+#[test]
+fn wholesalers_and_pharmacies_record_and_correct_from_rules_version_5_on() {
+    for member in [WHOLESALER, PHARMACY] {
+        let mut ledger = TestLedger::new();
+        for act in [Act::ProductRecord(details()), record_lot("L1"), record_packs("L1", &["S1"])] {
+            ledger.force_rules(4);
+            assert_eq!(ledger.refusal_code(member, act.clone()), "rules.event.sender");
+            ledger.force_rules(5);
+            ledger.apply_ok(member, act);
+        }
+        ledger.apply_ok(member, correct(EXPIRY, EXPIRY - 1));
+    }
+}

@@ -178,8 +178,8 @@ fn recorded(device: &mut Device) {
     device.world.record_product(2, State::Active);
     expect(&device.check(&pack_code(2, "GIVEN-OUT"), None), Note, "No recall is recorded here.");
     expect(&device.reply(ChoiceKind::Yes), Ok, "No recall is recorded here.");
-    expect(&device.check(&pack_code(2, "1001"), Some(Buyer)), Warn, "Recorded by a hospital, not by its manufacturer");
-    expect(&device.check(&pack_code(2, "ELSEWHERE"), None), Unknown, "No hospital has a record of this pack");
+    expect(&device.check(&pack_code(2, "1001"), Some(Buyer)), Warn, "Recorded on arrival, not by its manufacturer");
+    expect(&device.check(&pack_code(2, "ELSEWHERE"), None), Unknown, "There is no record of this pack");
     device.world.record_product(2, State::Recalled);
     expect(&device.recheck(), Warn, "Batch LOT-7A recalled");
     expect(&device.check(&pack_code(2, "ELSEWHERE"), None), Warn, "Batch LOT-7A recalled");

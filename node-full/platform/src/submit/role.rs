@@ -7,7 +7,10 @@ use medproof_basics::{
     error::{NodeError, Result},
     phrases::CAUSE_PHRASE,
 };
-use medproof_core::event::{EventKind, MemberRole};
+use medproof_core::{
+    event::{EventKind, MemberRole},
+    identity::MemberId,
+};
 use medproof_ledger::{genesis_file::Role, node::Node};
 use medproof_rules::{Rule, body::Capacity, kind};
 
@@ -53,11 +56,27 @@ pub fn default_role(node: &Node, caller: &Caller, kind: EventKind, capacity: Opt
         capacity.map_or_else(|| !kind.senders_of(number).is_empty(), |capacity| kind.allows(number, capacity))
     };
     // Try the regulator role last. A member with a second role, such as pharmacy, then acts in that role by default.
-    let mut roles = node.roles(caller.member)?.into_iter().rev().filter(allows).peekable();
+    let mut roles = node.roles(caller.member)?;
+    let since = |role: &Role| kind.sender_since(MemberRole(*role as u8));
+    if roles.iter().any(|role| since(role) > 0) {
+        // A hospital needs none of the roles that a later rules version has added.
+        let version = if roles.contains(&Role::Hospital) { 0 } else { node.ledger().rules_version(&node.view())? };
+        roles.retain(|role| since(role) <= version);
+    }
+    let mut roles = roles.into_iter().rev().filter(allows).peekable();
     if roles.peek().is_none() {
         return Err(NodeError::new(Rule::EventSender));
     }
     let needs_regulator = |role: &Role| *role == Role::Regulator && kind.senders_of(MemberRole(1)).contains('r');
     let is_allowed = |role: &Role| !needs_regulator(role) || caller.staff.contains(&StaffRole::Regulator);
     roles.find(is_allowed).ok_or_else(|| NodeError::new(Code::AccessStaffRole))
+}
+
+/// Returns true if a member may record goods whose manufacturer is not a member.
+pub fn may_record(node: &Node, member: MemberId) -> Result<bool> {
+    let caller = Caller { subject: String::new(), member, staff: Vec::new(), purpose: None };
+    match default_role(node, &caller, medproof_rules::body::number::PACK_RECORD, None) {
+        Err(error) if error.code() == Rule::EventSender.into() => Ok(false),
+        role => role.map(|_| true),
+    }
 }

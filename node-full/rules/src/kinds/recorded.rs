@@ -1,7 +1,7 @@
 //! Products, lots and packs that hospitals record because the manufacturer is not a member (rules version 3).
 //!
 //! Nobody owns a recorded product until a manufacturer takes it over. So any hospital may add lots and packs, and only
-//! a regulator may restrict them.
+//! a regulator may restrict them. From rules version 5 on, wholesalers and pharmacies record like hospitals.
 
 use super::{
     lots::{self, LotRelease},
@@ -93,7 +93,7 @@ pub(crate) fn record_lot(context: &mut ExecutionContext<'_, '_>, fields: &LotRel
     match recorded.owner() {
         _ if context.is_regulator() => {}
         Some(owner) => require(owner == context.sender(), Rule::ProductOwned)?,
-        None => require(context.head.role == HOSPITAL, Rule::IssuerOther)?,
+        None => require(context.head.role != MANUFACTURER, Rule::IssuerOther)?,
     }
     context.put(path, Leaf::RecordedLot(lot.clone()));
     lots::mark_unmoved(context, &path)?;
@@ -241,4 +241,4 @@ fn described(context: &ExecutionContext<'_, '_>, info: &ProductInfo) -> Product 
     Product { state, issuer, info_hash: info.hash(), random_serials: false, limits: info.limits }
 }
 
-const HOSPITAL: MemberRole = MemberRole(4);
+const MANUFACTURER: MemberRole = MemberRole(2);
