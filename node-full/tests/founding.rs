@@ -27,11 +27,12 @@ impl FoundingFixture {
         Self { members, ports: (0..count).map(|_| TcpListener::bind(free_address()).ok()).collect(), dir }
     }
 
+    pub(crate) fn address(&self, index: usize) -> String {
+        self.ports[index].as_ref().unwrap().local_addr().unwrap().to_string()
+    }
+
     pub(crate) fn join(&self, index: usize, more: &str) -> String {
-        format!(
-            "join network.toml --api 127.0.0.1:0 --address {}{more}",
-            self.ports[index].as_ref().unwrap().local_addr().unwrap()
-        )
+        format!("join network.toml --api 127.0.0.1:0 --address {}{more}", self.address(index))
     }
 
     /// Runs `join` for the first `count` founders.

@@ -217,6 +217,9 @@ fn inventory_requests() -> Vec<TestRequest> {
         json_request("/v1/stock/receive", "", json!({ "lines": lines(6) })),
         json_request("/v1/stock/move", "", json!({ "lines": lines(3), "to": "Ward 3" })),
         json_request("/v1/stock/write-off", "", json!({ "lines": lines(2), "reason": "Broken" })),
+        json_request("/v1/stock/receive", "", json!({ "lines": lines(2) })),
+        json_request("/v1/stock/ship", "", json!({ "order": "P1", "lines": lines(2) })),
+        json_request("/v1/stock/customer-return", "", json!({ "order": "P1", "lines": lines(1) })),
         json_request("/v1/stock/return", "", json!({ "lines": lines(1) })),
         json_request("/v1/stock/anchor", "", json!({})),
     ]
@@ -594,6 +597,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
                 call.route,
                 "/v1/stocktakes" | "/v1/stocktakes/{number}/count" | "/v1/stocktakes/{number}/cancel"
             )
+            || matches!(call.route, "/v1/stock/ship" | "/v1/stock/customer-return")
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || matches!(call.route, "/v1/medicines/link" | "/v1/lots/distinct" | "/v1/dispensings/return")
             || matches!(call.route, "/v1/settings" | "/v1/stock/prices" | "/v1/stock/costs" | "/v1/stock/controlled")

@@ -1,5 +1,7 @@
 //! Members with a node each: outages, private documents, and the responses to a recall.
 
+mod story;
+
 use crate::testnet::{NodeHandle, Testnet, wait_until};
 use serde_json::{Value, json};
 

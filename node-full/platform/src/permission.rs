@@ -71,7 +71,8 @@ pub const fn for_event(kind: EventKind) -> Option<Permission> {
     Some(match kind {
         number::LOT_RELEASE => Permission::staff(&[Qa, Machine]).members(ISSUERS),
         number::LOT_RECALL | number::LOT_LIFT => Permission::staff(&[Qa, Regulator]),
-        number::PACK_REGISTER | number::TAKE_BACK => Permission::staff(&[Qa, GoodsIn, Machine]).members(ISSUERS),
+        number::TAKE_BACK => Permission::staff(&[Qa, GoodsIn, Machine]),
+        number::PACK_REGISTER => Permission::staff(&[Qa, GoodsIn, Machine]).members(ISSUERS),
         number::AGGREGATE | number::SHIP | number::SHIP_CANCEL => {
             Permission::staff(&[GoodsIn, Machine]).members(SUPPLY_CHAIN)
         }
@@ -114,10 +115,13 @@ pub const WRITE_RECORDS: Permission =
 pub const UNDO_DISPENSING: Permission = Permission::staff(&[Nurse, Pharmacist, Qa, Machine]).members(CARE_PROVIDERS);
 
 /// Permission to correct the batch of a recorded pack.
-pub const CORRECT_BATCH: Permission = Permission::staff(&[Pharmacist, Qa, Machine]).members(&[Role::Hospital]);
+pub const CORRECT_BATCH: Permission = Permission::staff(&[Pharmacist, Qa, Machine]).members(RECORDERS);
 
 /// Permission to change a product's details.
-pub const CHANGE_PRODUCT: Permission = Permission::staff(&[Pharmacist, Qa, Admin, Regulator, Machine]).members(ISSUERS);
+pub const CHANGE_PRODUCT: Permission = Permission::staff(&[Pharmacist, Qa, Admin, Regulator, Machine]);
+
+/// Permission to publish or withdraw a leaflet.
+pub const PUBLISH_LEAFLET: Permission = CHANGE_PRODUCT.members(ISSUERS);
 
 /// Permission to take over a product that a hospital recorded.
 pub const TAKE_OVER_PRODUCT: Permission = Permission::staff(&[Qa, Admin, Machine]).members(&[Role::Manufacturer]);
@@ -132,7 +136,7 @@ pub const LINK_CODES: Permission = Permission::staff(&[Pharmacist, Qa, Machine])
 pub const REGULATE: Permission = Permission::staff(&[Regulator]).members(&[Role::Regulator]);
 
 /// Permission to correct a lot's expiry date.
-pub const CORRECT_LOT: Permission = Permission::staff(&[Pharmacist, Qa, Regulator, Machine]).members(ISSUERS);
+pub const CORRECT_LOT: Permission = Permission::staff(&[Pharmacist, Qa, Regulator, Machine]);
 
 /// Permission to enter a recall notice.
 pub const ENTER_NOTICE: Permission = Permission::staff(&[Pharmacist, Qa]).members(CARE_PROVIDERS);
@@ -167,6 +171,8 @@ pub const STOCK_READERS: &[StaffRole] = &[Pharmacist, GoodsIn, Qa, Auditor, Admi
 pub const SUPPLY_CHAIN: &[Role] = &[Role::Manufacturer, Role::Wholesaler, Role::Hospital, Role::Pharmacy];
 /// Members that have patients.
 pub const CARE_PROVIDERS: &[Role] = &[Role::Hospital, Role::Pharmacy];
+/// Members that record goods whose manufacturer is not a member.
+pub const RECORDERS: &[Role] = &[Role::Wholesaler, Role::Hospital, Role::Pharmacy];
 /// Members that register products, lots and packs.
 pub const ISSUERS: &[Role] = &[Role::Regulator, Role::Manufacturer, Role::Wholesaler, Role::Hospital];
 

@@ -1,7 +1,7 @@
 //! The node's services and their background tasks.
 
 use crate::compat::{Inventory, TradeIndex};
-use medproof_basics::{error::Result, rows::RowStore};
+use medproof_basics::{error::Result, keyring::member_keys, rows::RowStore};
 use medproof_core::header::UnixMillis;
 use medproof_interop::{
     epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
@@ -12,6 +12,7 @@ use medproof_interop::{
 use medproof_ledger::{chain::Ledger, node::Node, pool::EventReceipt};
 use medproof_pharmacy::{
     automation::{contracts, contracts::service::alerts::ContractAlerts},
+    domain::trade::service::orders::statement::StatementDelivery,
     domain::{
         medicines::service::goods_events::GoodsEvents,
         restrictions::{enforcement, handed_over::HandedOver, notices, restricted::RestrictedLots, safety_list},
@@ -30,6 +31,7 @@ use medproof_pharmacy::{
         recalls::service::{alerts::HospitalAlerts, responses, review},
         stocktakes::service::booking,
     },
+    workflows::{packs::service::returned::ReturnInspection, reports::forwarding},
 };
 use medproof_platform::{
     api::problem::Problem,
@@ -135,7 +137,25 @@ impl Services {
                 tokio::time::sleep(TICK).await;
             }
         };
-        tokio::join!(self.run_upkeep(), jobs);
+        tokio::join!(self.run_upkeep(), jobs, self.run_statements(), self.run_key_loading());
+    }
+
+    /// Tells the other party of each order about its counted goods.
+    async fn run_statements(&self) {
+        loop {
+            let is_sent = job::resume_all(self.node.db(), &StatementDelivery(self.submitter())).await;
+            tokio::time::sleep(if is_sent { SHORT_TICK } else { TICK }).await;
+        }
+    }
+
+    /// Takes up the member keys that are created while the node runs.
+    async fn run_key_loading(&self) {
+        loop {
+            tokio::time::sleep(SHORT_TICK).await;
+            // `doctor` and the next start report an unreadable file.
+            let keys = block_in_place(|| member_keys(&self.node.folder().keys()));
+            keys.into_iter().flatten().for_each(|key| self.node.author().add(key));
+        }
     }
 
     /// Flushes and anchors the audit log, retries the outbox, updates projections, anchors the stock journals and erases
@@ -190,7 +210,7 @@ impl Services {
 
     /// Reports suspect packs on the ledger, and raises alerts for other members' reports, until the node stops.
     pub async fn run_suspect_reports(self: Arc<Self>) {
-        suspects::service::run(self.submitter()).await;
+        tokio::join!(suspects::service::run(self.submitter()), forwarding::run(&self.node));
     }
 
     /// Raises contracts' alerts after each block, and alerts for returns that evade contracts, until the node stops.
@@ -258,7 +278,9 @@ impl Services {
         let corrections = BatchCorrection::new(self.submitter(), &self.records);
         let reversals = medproof_pharmacy::workflows::corrections::scanned::LineReversal(self.submitter());
         let handed_over = HandedOver(self.submitter());
+        let returns = ReturnInspection(self.submitter());
         tokio::join!(
+            job::resume_all(db, &returns),
             job::resume_all(db, &handed_over),
             job::resume_all(db, &reversals),
             job::resume_all(db, &receiving),
@@ -291,6 +313,7 @@ const ANCHOR_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Interval of the background tasks.
 const TICK: Duration = Duration::from_secs(10);
+const SHORT_TICK: Duration = Duration::from_secs(1);
 
 /// Number of ticks in one hour.
 const HOURLY_ROUNDS: u64 = 360;

@@ -25,6 +25,9 @@ pub(crate) enum AccountCommand {
         /// The account's staff role; may be given more than once.
         #[arg(long = "staff", required = true)]
         staff: Vec<StaffRole>,
+        /// A member that this node hosts; defaults to the node's own.
+        #[arg(long)]
+        member: Option<u32>,
     },
     /// List the accounts.
     List,
@@ -49,13 +52,13 @@ pub(crate) enum AccountCommand {
 
 impl AccountCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let node = NodeClient::new(context)?;
+        let node = NodeClient::for_member(context, if let Self::Add { member, .. } = &self { *member } else { None })?;
         let output = &context.output;
         let change = |done: &str, name: &str, update: AccountUpdate| {
             account_output(output, done, node.post(&format!("/v1/accounts/{}", path_segment(name)), &[], &update)?)
         };
         match self {
-            Self::Add { name, staff } => account_output(
+            Self::Add { name, staff, .. } => account_output(
                 output,
                 "done.account-add",
                 node.post("/v1/accounts", &[], &NewAccount { name, staff: names(&staff) })?,

@@ -225,7 +225,8 @@ pub(crate) struct ReverseEntryArgs {
 
 impl ReverseEntryArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-        let view = node.post("/v1/stock/reverse", &[], &self)?;
-        Ok(CommandOutput::lines(vec![context.output.phrase("done.entry-reversal", &[("number", &self.entry)])], view))
+        let mut booked = super::stock::book(context, node, "/v1/stock/reverse", &[], &self)?;
+        booked.lines.push(context.output.phrase("done.entry-reversal", &[("number", &self.entry)]));
+        Ok(booked)
     }
 }

@@ -3,6 +3,7 @@
 
 use super::{
     CommandContext,
+    invitation::Invitation,
     output::{CommandOutput, OutputMessage, Result},
     run::RunArgs,
 };
@@ -18,6 +19,7 @@ use medproof_consensus::PeerAddress;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, first_anchor},
+    joining,
     network_file::{NetworkConfigFile, NodeEntry},
     node::{founding_keys, peer_name},
 };
@@ -31,7 +33,7 @@ use std::{
 /// Add this node to a network file: as a founder, or later as a follower.
 #[derive(Debug, Args)]
 pub(crate) struct JoinCommand {
-    /// The network file that the members share.
+    /// An invitation, or the network file that the members share.
     file: PathBuf,
     /// The address at which other nodes reach this one.
     #[arg(long, value_name = "HOST:PORT")]
@@ -63,9 +65,12 @@ pub(crate) struct JoinCommand {
 }
 
 impl JoinCommand {
-    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
+    pub(crate) fn perform(mut self, context: &CommandContext) -> Result<CommandOutput> {
         self.require_usable_names()?;
-        let (data, mut file) = (&context.folder, self.read()?);
+        let data = &context.folder;
+        let invitation = Invitation::find(&self.file);
+        self.member = invitation.as_ref().map(|it| it.member).or(self.member);
+        let mut file = invitation.as_ref().map_or_else(|| self.read(), |it| Ok(it.network.clone()))?;
         let mut config = Config::load(data)?;
         config.consensus.listen = listen_for(&self.address)?;
         config.api.listen = self.api.unwrap_or(config.api.listen);
@@ -80,6 +85,11 @@ impl JoinCommand {
         if !data.config().exists() || config != Config::load(data)? {
             config.save(data)?;
         }
+        if let Some(invitation) = invitation {
+            file.save(&data.network())?;
+            joining::adopt(data, &data.network())?;
+            return self.finish(context, invitation.reply(context, &self.file, entry.peer)?, None);
+        }
         file.save(&self.file)?;
         let message = match &fingerprint {
             None => OutputMessage::new("cli.join.pass-on").with("count", file.missing()),
@@ -89,11 +99,20 @@ impl JoinCommand {
         };
         let view = json!({ "peer": entry.peer, "member": entry.member, "missing": file.missing(), "fingerprint": fingerprint });
         let answer = CommandOutput::message(message.with("path", self.file.display()), view);
+        self.finish(context, answer, Some(self.file.clone()))
+    }
+
+    fn finish(
+        &self,
+        context: &CommandContext,
+        answer: CommandOutput,
+        network: Option<PathBuf>,
+    ) -> Result<CommandOutput> {
         if !self.run {
             return Ok(answer);
         }
         context.output.show(&answer);
-        RunArgs { network: Some(self.file), clock_shift: 0 }.perform(context)
+        RunArgs { network, clock_shift: 0 }.perform(context)
     }
 
     /// Validates the names now, because the genesis cannot be corrected later.

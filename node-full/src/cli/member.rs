@@ -5,6 +5,7 @@ use super::{
     approval::ApprovalArgs,
     choices::MEMBER_REASON,
     confirm::ConfirmationArgs,
+    invitation::{AdmitArgs, InviteArgs},
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
@@ -20,6 +21,10 @@ pub(crate) enum MemberCommand {
     List,
     /// Admit a member with its first key; regulator only.
     Add(Box<AddMemberArgs>),
+    /// Write an invitation for a member with its own node.
+    Invite(Box<InviteArgs>),
+    /// Admit an invited member and let its node connect; regulator only.
+    Admit(AdmitArgs),
     /// Replace all of a member's names.
     Rename {
         /// The member's number.
@@ -71,7 +76,7 @@ pub(crate) struct AddMemberArgs {
 }
 
 /// A member's names and identifiers.
-#[derive(Clone, Debug, Args)]
+#[derive(Clone, Debug, Args, serde::Deserialize, serde::Serialize)]
 pub(crate) struct MemberInfoArgs {
     /// The name in Chinese.
     #[arg(long)]
@@ -106,10 +111,13 @@ impl MemberCommand {
         let (output, labels) = (&context.output, DisplayNameResolver::new(context));
         match self {
             Self::List => list(context, &node),
-            Self::Add(add) => add.for_approval.post(&node, "/v1/members", &add.member(), |receipt| {
-                let (member, roles) = (labels.member(add.member), labels.roles(&add.roles));
-                output.recorded("done.member-add", &[("member", &member), ("roles", &roles)], receipt)
-            }),
+            Self::Add(add) => {
+                let new =
+                    NewMember { key: add.key, signature: add.signature, ..add.names.member(add.member, add.roles) };
+                add.for_approval.post(&node, "/v1/members", &new, |receipt| admitted(context, &new, receipt))
+            }
+            Self::Invite(invite) => invite.perform(context, &node),
+            Self::Admit(admit) => admit.perform(context, &node),
             Self::Rename { member, names } => {
                 let MemberInfoArgs { name_zh, name_en, gln, domains } = names;
                 let (old, new) = (labels.member(member), labels.pick(name_zh.clone(), name_en.clone()));
@@ -163,12 +171,21 @@ impl StatusChangeArgs {
     }
 }
 
-impl AddMemberArgs {
-    fn member(&self) -> NewMember {
-        let MemberInfoArgs { name_zh, name_en, gln, domains } = self.names.clone();
-        let (key, signature) = (self.key.clone(), self.signature.clone());
-        NewMember { member: self.member, roles: self.roles.clone(), name_zh, name_en, gln, domains, key, signature }
+impl MemberInfoArgs {
+    /// Describes a new member, without its key.
+    pub(super) fn member(self, member: u32, roles: Vec<Role>) -> NewMember {
+        let Self { name_zh, name_en, gln, domains } = self;
+        NewMember { member, roles, name_zh, name_en, gln, domains, key: String::new(), signature: String::new() }
     }
+}
+
+pub(super) fn admitted(context: &CommandContext, new: &NewMember, receipt: serde_json::Value) -> Result<CommandOutput> {
+    let labels = DisplayNameResolver::new(context);
+    context.output.recorded(
+        "done.member-add",
+        &[("member", &labels.member(new.member)), ("roles", &labels.roles(&new.roles))],
+        receipt,
+    )
 }
 
 fn list(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {

@@ -53,6 +53,7 @@ mod help;
 mod help_groups;
 mod import;
 mod init;
+mod invitation;
 mod join;
 mod keys;
 mod labels;

@@ -9,7 +9,7 @@ use super::{
 };
 use clap::{ArgGroup, Args};
 use medproof_basics::text::printable_name;
-use medproof_pharmacy::domain::trade::types::orders::{NewOrder, PurchaseOrder};
+use medproof_pharmacy::domain::trade::types::orders::{NewOrder, PurchaseOrder, ShippedBatches};
 use medproof_server::trade::types::orders::{
     CancelOrderRequest, NewInvoice, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList, OrderLine,
     OrderMatch, OrderNote, OrderStatus, PurchaseOrderPage, Supplier,
@@ -154,7 +154,39 @@ impl OrderArgs {
 }
 
 pub(super) fn show(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
-    order_output(context, node.get(&order_path(order), &[])?)
+    let mut shown = order_output(context, node.get(&order_path(order), &[])?)?;
+    // A node of an earlier release lacks this route.
+    let shipped =
+        node.get(SHIPMENTS_PATH, &[("order", order)]).ok().map(|it| typed::<ShippedBatches>(&it)).transpose()?;
+    let shipped = shipped.filter(|it| it.is_outdated || it.is_unsent || !it.batches.is_empty());
+    shown.lines.extend(shipped.iter().flat_map(|it| batch_lines(context, it)));
+    Ok(shown)
+}
+
+pub(super) fn incoming(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+    let view = node.get(SHIPMENTS_PATH, &[])?;
+    Ok(CommandOutput::lines(batch_lines(context, &typed(&view)?), view))
+}
+
+fn batch_lines(context: &CommandContext, shipped: &ShippedBatches) -> Vec<String> {
+    let labels = DisplayNameResolver::new(context);
+    let rows = shipped.batches.iter().map(|it| {
+        let [sent, in_transit, returning, back] =
+            [it.shipped, it.in_transit, it.returning, it.taken_back].map(|packs| packs.to_string());
+        [
+            it.number.clone(),
+            labels.product(it.product.trim_start_matches("1:")),
+            it.lot.clone(),
+            sent,
+            in_transit,
+            returning,
+            back,
+        ]
+    });
+    let mut lines = table(&context.output, "columns.order-batches", rows);
+    lines.extend(shipped.is_unsent.then(|| context.output.phrase("order.unsent", &[])));
+    lines.extend(shipped.is_outdated.then(|| context.output.phrase("order.outdated", &[])));
+    lines
 }
 
 pub(super) fn cancel(
@@ -295,6 +327,7 @@ fn encoded(order: &str) -> String {
     order.bytes().map(encode).collect()
 }
 
+const SHIPMENTS_PATH: &str = "/v1/stock/shipments";
 const ORDERS_PATH: &str = "/v1/purchase-orders";
 
 /// The number of orders after which a list stops.

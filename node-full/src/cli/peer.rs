@@ -74,7 +74,7 @@ impl PeerCommand {
             Self::List => Ok(list(context, &peers)),
             Self::Add { peer } => add(data, &peer),
             Self::Remove(remove) => remove.perform(context, &peers),
-            Self::Export(export) => export.perform(data, &peers),
+            Self::Export(export) => export.perform(data),
         }
     }
 }
@@ -87,7 +87,7 @@ fn list(context: &CommandContext, peers: &[PeerAddress]) -> CommandOutput {
     CommandOutput::lines(table(&context.output, "columns.peers", rows), json!({ "peers": entries }))
 }
 
-fn add(data: &DataFolder, text: &str) -> Result<CommandOutput> {
+pub(super) fn add(data: &DataFolder, text: &str) -> Result<CommandOutput> {
     let invalid = || NodeError::new(Code::CliPeerInvalid).with("address", text);
     let (peer, own) = (text.parse::<PeerAddress>().map_err(|_| invalid())?, peer_name(data)?);
     let name = peer.name().filter(|name| *name != own).ok_or_else(invalid)?;
@@ -130,27 +130,33 @@ impl RemoveArgs {
 }
 
 impl ExportArgs {
-    fn perform(self, data: &DataFolder, peers: &[PeerAddress]) -> Result<CommandOutput> {
-        listen_for(&self.address)?;
+    fn perform(self, data: &DataFolder) -> Result<CommandOutput> {
+        let file = network_file(data, &self.address)?;
         if self.file.exists() {
             return Err(NodeError::new(Code::CliExists).with("path", self.file.display()).into());
         }
-        let path = data.path().join("genesis.toml");
-        let (genesis, name) = (GenesisFile::load(&path)?, peer_name(data)?);
-        let NodeOwner { member, validator } = known_owners(data).remove(&name).unwrap_or_default();
-        let own = NodeEntry { peer: format!("{name}@{}", self.address), member, validator };
-        let mut nodes: Vec<_> = [own].into_iter().chain(peers.iter().map(|peer| entry(data, peer))).collect();
-        // A network file has the validator keys of founders only.
-        for node in &mut nodes {
-            node.validator.take_if(|key| genesis.validators.iter().all(|founder| founder.key != *key));
-        }
-        let file =
-            NetworkConfigFile { founders: genesis.validators.len().try_into().unwrap_or(u16::MAX), genesis, nodes };
-        file.require_chain_of(data, &path)?;
         file.save(&self.file)?;
         let message = OutputMessage::new("cli.peer.exported").with("path", self.file.display());
         Ok(CommandOutput::message(message, json!({ "nodes": file.nodes })))
     }
+}
+
+/// Lists the chain's current nodes. `address` is this one's.
+pub(super) fn network_file(data: &DataFolder, address: &str) -> Result<NetworkConfigFile> {
+    listen_for(address)?;
+    let peers = peers(data, &Config::load(data)?)?;
+    let path = data.path().join("genesis.toml");
+    let (genesis, name) = (GenesisFile::load(&path)?, peer_name(data)?);
+    let NodeOwner { member, validator } = known_owners(data).remove(&name).unwrap_or_default();
+    let own = NodeEntry { peer: format!("{name}@{address}"), member, validator };
+    let mut nodes: Vec<_> = [own].into_iter().chain(peers.iter().map(|peer| entry(data, peer))).collect();
+    // A network file has the validator keys of founders only.
+    for node in &mut nodes {
+        node.validator.take_if(|key| genesis.validators.iter().all(|founder| founder.key != *key));
+    }
+    let file = NetworkConfigFile { founders: genesis.validators.len().try_into().unwrap_or(u16::MAX), genesis, nodes };
+    file.require_chain_of(data, &path)?;
+    Ok(file)
 }
 
 fn entry(data: &DataFolder, peer: &PeerAddress) -> NodeEntry {

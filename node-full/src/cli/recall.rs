@@ -30,7 +30,13 @@ pub(crate) enum RecallCommand {
     /// Show how many packs of a product or lot each member has.
     Impact(RecallTargetArgs),
     /// Show the progress of a recall: packs and patients for each holder.
-    Progress(RecallTargetArgs),
+    Progress {
+        #[command(flatten)]
+        target: RecallTargetArgs,
+        /// Use `regulator` to see every holder, if the member has that role among others.
+        #[arg(long = "as", value_name = "ROLE")]
+        role: Option<String>,
+    },
     /// Tell the issuer and the regulator that your work on a recall is complete.
     Complete(RecallEndingArgs),
     /// Close a recall as the regulator; its goods stay blocked.
@@ -155,12 +161,14 @@ pub(crate) enum RecallCause {
 
 impl RecallCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let node =
-            NodeClient::in_role(context, if let Self::Add { role, .. } = &self { role.as_deref() } else { None })?;
+        let node = NodeClient::in_role(
+            context,
+            if let Self::Add { role, .. } | Self::Progress { role, .. } = &self { role.as_deref() } else { None },
+        )?;
         match self {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
             Self::Impact(target) => impact(context, target.impact(&node)?),
-            Self::Progress(target) => recall_progress::show(context, &node, &target),
+            Self::Progress { target, .. } => recall_progress::show(context, &node, &target),
             Self::Complete(args) => recall_progress::end(context, &node, "/v1/recalls/complete", &args),
             Self::Close(args) => {
                 recall_progress::end(context, &NodeClient::as_regulator(context)?, "/v1/recalls/close", &args)
@@ -287,5 +295,8 @@ fn impact(context: &CommandContext, found: Value) -> Result<CommandOutput> {
         let standing = context.output.title(&OutputMessage::new(standing));
         [product.clone(), lot.clone(), labels.member(*member), standing, packs.to_string()]
     };
+    if !context.output.is_json() {
+        context.output.note(&context.output.phrase("note.recall-impact", &[]));
+    }
     Ok(CommandOutput::lines(table(&context.output, "columns.impact", affected.stock.iter().map(line)), found))
 }

@@ -72,6 +72,16 @@ pub(crate) enum StockCommand {
         #[command(flatten)]
         late: LateArgs,
     },
+    /// Ship packs without serials under a member's order.
+    Ship(SaleArgs),
+    /// Take back packs without serials from a customer, and put them on hold.
+    CustomerReturn {
+        #[command(flatten)]
+        sale: SaleArgs,
+        /// Take back more than the customer has booked as returned.
+        #[arg(long)]
+        confirmed: bool,
+    },
     /// List the stock without serials by batch and location.
     List {
         #[command(flatten)]
@@ -197,6 +207,41 @@ pub(crate) struct DeliveryArgs {
     order: Option<String>,
 }
 
+/// A shipment to a customer, or its return.
+#[derive(Debug, Args)]
+pub(crate) struct SaleArgs {
+    #[command(flatten)]
+    batch: BatchArgs,
+    /// The number of packs, such as bags or bottles.
+    #[arg(long)]
+    quantity: u64,
+    /// The order's number or ID.
+    #[arg(long)]
+    order: String,
+    /// A ward's name or site number; without it, the store.
+    #[arg(long, value_name = "WARD")]
+    location: Option<String>,
+    /// The reason for a return, or for shipping goods that do not fit the order.
+    #[arg(long, alias = "override")]
+    reason: Option<String>,
+    #[command(flatten)]
+    late: LateArgs,
+}
+
+impl SaleArgs {
+    fn post(self, context: &CommandContext, node: &NodeClient, path: &str, confirmed: bool) -> Result<CommandOutput> {
+        let Self { batch, quantity, order, location, reason, late } = self;
+        let lines = LineArgs { batch, quantity: Some(quantity), loose_units: None, hold: None }.lines();
+        book(
+            context,
+            node,
+            path,
+            &late.query(),
+            &json!({ "order": order, "lines": lines, "location": location, "reason": reason, "confirmed": confirmed }),
+        )
+    }
+}
+
 /// The medicine and the batch to list.
 #[derive(Debug, Args)]
 pub(crate) struct FilterArgs {
@@ -235,6 +280,10 @@ impl StockCommand {
             }
             Self::Return { delivery, reason, late } => {
                 book(context, node, "/v1/stock/return", &late.query(), &delivery.request(reason))
+            }
+            Self::Ship(sale) => sale.post(context, node, "/v1/stock/ship", false),
+            Self::CustomerReturn { sale, confirmed } => {
+                sale.post(context, node, "/v1/stock/customer-return", confirmed)
             }
             Self::List { filter, location } => {
                 let response = node.get("/v1/stock/counted", &filter.query(("location", &location)))?;
@@ -313,7 +362,7 @@ impl FilterArgs {
 }
 
 /// Posts a booking and prints its entries.
-fn book(
+pub(super) fn book(
     context: &CommandContext,
     node: &NodeClient,
     path: &str,

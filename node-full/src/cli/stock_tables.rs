@@ -69,7 +69,7 @@ pub(super) fn journal(output: &Printer, locations: &Locations, page: &JournalPag
         [
             entry.number.to_string(),
             local_time_ms(entry.time_ms),
-            output.phrase(&format!("entry.{}", entry.kind.name()), &[]),
+            output.phrase(&format!("entry.{}", entry.kind_name()), &[]),
             entry.product.trim_start_matches("1:").to_owned(),
             entry.lot.clone(),
             locations.name(entry.site),
@@ -125,6 +125,7 @@ fn remarks(output: &Printer, entry: &JournalEntry) -> String {
     if let Some(serial) = details.serial.as_ref().filter(|_| entry.kind == EntryKind::Receipt) {
         return output.phrase("entry.identified", &[("serial", serial)]);
     }
-    let texts = [&details.reason, &details.supplier, &details.delivery_note, &details.order];
+    let order = details.order.clone().filter(|_| entry.sale().is_none());
+    let texts = [&details.reason, &details.supplier, &details.delivery_note, &order];
     texts.into_iter().flatten().map(String::as_str).collect::<Vec<_>>().join(&output.phrase("word.comma", &[]))
 }

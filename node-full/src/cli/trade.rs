@@ -49,6 +49,8 @@ pub(crate) enum OrderCommand {
         /// The order's number or ID.
         order: String,
     },
+    /// List the counted shipments and the returns that are on their way here.
+    Incoming,
     /// List the member's trade steps, newest first.
     List,
     /// Record a trade step. Only the two parties keep its document; the ledger holds a cryptographic commitment to it.
@@ -105,6 +107,7 @@ impl OrderCommand {
             Self::Show { order } => order::show(context, &node, &order),
             Self::Search(args) => args.perform(context, &node),
             Self::Cancel { order, reason } => order::cancel(context, &node, &order, reason),
+            Self::Incoming => order::incoming(context, &node),
             Self::Invoice(args) => args.perform(context, &node),
             Self::Invoices { order } => order::invoices(context, &node, &order),
             Self::List => {

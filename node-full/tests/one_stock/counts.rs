@@ -160,6 +160,12 @@ async fn a_box_from_before_a_count_gives_its_contents_once() {
         staff.post(&format!("{DISPENSE}/undo"), json!({ "dispensing": rest["id"] })).await;
     }
     assert_eq!(staff.balanced_units(&gtin(1)).await, 190);
+    let rest = staff.post(DISPENSE, scan.clone()).await;
+    staff.post(&format!("{DISPENSE}/return"), json!({ "dispensing": rest["id"], "quantity": units(2) })).await;
+    staff.refusal(DISPENSE, scan.clone()).await;
+    let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+    staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
+    assert_eq!(staff.post(DISPENSE, scan).await["quantity"]["value"], 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -184,4 +190,59 @@ async fn a_receipt_does_not_explain_the_loss_of_a_ward_by_coincidence() {
     count(staff, WARD, &[("A1", 4)]).await;
     staff.amend(&receipt, json!({ "quantity": 19 })).await;
     assert_eq!(staff.amounts().await, "0 190 0 10 180 0");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_outlasts_late_papers_in_the_wrong_order_or_quantity() {
+    for (held, is_undone, expected) in [(2, false, [50, 30]), (2, true, [30, 10]), (3, true, [30, 0])] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        stock_up(staff, 3).await;
+        let [received, given] = ["/v1/goods-in", DISPENSE].map(|path| as_of_now(&node, path));
+        staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [line("A1", held)] })).await;
+        let done = staff.post(&given, request(&staff.patient().await, &gtin(1), packs(3))).await;
+        if is_undone {
+            staff.post(&format!("{DISPENSE}/undo"), json!({ "dispensing": done["id"] })).await;
+        } else {
+            staff.post(&received, json!({ "lines": [{ "code": batch_code(&gtin(1), "A1"), "quantity": 5 }] })).await;
+        }
+        assert_eq!(on_hand_and_usable(staff).await, expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_paper_explains_a_missing_pack() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = staff.receive_boxes(1, "Examplol", 2).await;
+    let path = as_of_now(&node, DISPENSE);
+    staff.post("/v1/stocktakes", json!({})).await;
+    staff.post("/v1/stocktakes/1/count", json!({ "scans": [codes[0]] })).await;
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    let paper = json!({ "patient": staff.patient().await, "code": codes[1] });
+    let stock = async |field| staff.units(&super::trace_code(1, 0).0, field).await;
+    for _ in 0..2 {
+        let done = staff.post(&path, paper.clone()).await;
+        assert_eq!(stock("on_hand").await, 10);
+        staff.post(&format!("{DISPENSE}/undo"), json!({ "dispensing": done["id"], "code": codes[1] })).await;
+        assert_eq!([stock("on_hand").await, stock("usable").await], [20, 10]);
+    }
+    staff.post(&path, with(paper, "quantity", units(4))).await;
+    assert_eq!(stock("usable").await, 10);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_paper_explains_a_count_although_its_box_was_scanned_since() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 10).await;
+    let path = as_of_now(&node, DISPENSE);
+    staff.post("/v1/stocktakes", json!({})).await;
+    staff.post("/v1/stocktakes/1/count", json!({ "batches": [with(line("A1", 9), "loose_units", 6)] })).await;
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    for (path, count) in [(DISPENSE, 6), (&path, 4)] {
+        let code = pack_code(&gtin(1), "A1", "S1");
+        staff.post(path, json!({ "patient": staff.patient().await, "code": code, "quantity": units(count) })).await;
+    }
+    assert_eq!(staff.amounts().await, "0 100 10 0 90 ?");
 }

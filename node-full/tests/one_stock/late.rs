@@ -104,11 +104,36 @@ async fn the_patient_of_a_pack_that_was_recalled_since_is_recorded_once() {
     let paper = async |code| json!({ "patient": staff.patient().await, "code": code });
     assert_eq!(warnings(&staff.send(&path, &paper(&codes[0]).await).await), "late-entry");
     staff.notice(&product, "A1").await;
-    assert!(warnings(&staff.send(&path, &paper(&codes[1]).await).await).contains("write-off-needed"));
+    assert!(warnings(&staff.send(&path, &paper(&codes[1]).await).await).contains("unusable-stock"));
     staff.refusal(&path, paper(&codes[1]).await).await;
-    staff.post("/v1/packs/destroy", json!([codes[1]])).await;
     assert_eq!(staff.affected(&product, "A1").await, [2, 0]);
     assert_eq!(staff.amounts().await, "0 20 20 0 0 ?");
+    assert_eq!(Staff::of(&node, super::PHARMACY).verdict(&codes[1], "holder").await["overall"], "do-not-use");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_held_pack_that_a_patient_has_is_never_dispensed_again() {
+    for is_own_hold in [false, true] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let codes = staff.receive_boxes(1, "Examplol", 1).await;
+        staff.amend(&json!({ "number": 1 }), json!({ "price": "10" })).await;
+        let path = as_of_now(&node, DISPENSE);
+        let paper = json!({ "patient": staff.patient().await, "code": codes[0] });
+        let line = if is_own_hold {
+            json!({ "code": codes[0] })
+        } else {
+            json!({ "product": trace_code(1, 0).0, "lot": "A1" })
+        };
+        staff.post("/v1/stock/holds", json!({ "reason": "quality", "lines": [line] })).await;
+        assert_eq!(warnings(&staff.send(&path, &paper).await).contains("write-off-needed"), is_own_hold);
+        if is_own_hold {
+            staff.post("/v1/packs/release", json!(codes)).await;
+            assert_eq!(staff.refusal(DISPENSE, paper).await, "node.stock.held");
+            staff.post("/v1/packs/destroy", json!(codes)).await;
+        }
+        assert_eq!(staff.amounts().await, "0 10 10 0 0 ?");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

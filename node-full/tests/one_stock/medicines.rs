@@ -233,12 +233,15 @@ async fn a_product_changes_its_owner_only_with_the_regulators_consent() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_pharmacy_counts_a_recorded_batch_but_records_nothing() {
+async fn a_pharmacy_records_outside_goods_but_a_manufacturer_does_not() {
     let node = region().await;
     let pharmacy = Staff::of(&node, PHARMACY);
     let line = json!({ "code": pack_code(&gtin(1), "L1", "A"), "medicine": tablets("Examplol") });
-    assert_eq!(pharmacy.refusal("/v1/goods-in", json!({ "lines": [line] })).await, "access.member-role");
-    Staff::of(&node, HOSPITAL).receive(json!([line])).await;
+    assert_eq!(
+        Staff::of(&node, MANUFACTURER).refusal("/v1/goods-in", json!({ "lines": [line] })).await,
+        "access.member-role"
+    );
+    pharmacy.reverse(&pharmacy.receive(json!([line])).await).await;
     let code = pack_code(&gtin(1), "L1", "B");
     pharmacy.receive(json!([{ "code": code, "without_serials": true, "quantity": 4, "loose_units": 3 }])).await;
     pharmacy.post("/v1/dispensings", json!({ "patient": pharmacy.patient().await, "code": code })).await;

@@ -86,4 +86,29 @@ async fn the_write_off_of_a_return_is_corrected_first() {
     assert!(staff.send(REVERSE, &correction(&entry, 10)).await.text().contains("entry 4 first"));
     staff.post(REVERSE, correction(&entry, 20)).await;
     assert_eq!(on_hand_and_usable(staff).await, [50, 50]);
+    for entry in [json!(4), entry] {
+        staff.post(REVERSE, correction(&entry, 2)).await;
+    }
+    assert_eq!(on_hand_and_usable(staff).await, [50, 50]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_returned_box_keeps_one_hold_and_never_gives_more_than_came_back() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    let give = async || staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await;
+    let entry =
+        take_back(staff, &gtin(1), json!({ "dispensing": give().await["id"], "code": code, "quantity": units(1) }))
+            .await;
+    staff.post(REVERSE, correction(&entry, 10)).await;
+    let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+    staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
+    let second = give().await;
+    assert_eq!(second["quantity"]["value"], 10);
+    assert!(staff.send(REVERSE, &correction(&entry, 4)).await.text().contains("from box S1"));
+    staff.post(&format!("{DISPENSE}/undo"), json!({ "dispensing": second["id"] })).await;
+    staff.post(REVERSE, correction(&entry, 4)).await;
+    assert_eq!((&give().await["quantity"]["value"], on_hand_and_usable(staff).await), (&json!(4), [90, 90]));
 }

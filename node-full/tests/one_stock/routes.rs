@@ -40,13 +40,14 @@ pub(super) const TRIED: [(&str, Effect); 14] = [
 ];
 
 /// The routes that change stock but cannot bring it to a patient, or that share a tried route's handler. They keep
-/// working for unusable stock, because it must be collected, returned and destroyed.
+/// working for unusable stock, because it must be collected, returned and destroyed. `/v1/stock/ship` needs an order,
+/// so `wholesale` tries its refusals.
 const OTHER_STOCK_ROUTES: &str = "/fhir/{kind}/{id} /v1/packs/export /v1/dispensings/return /v1/dispensings/undo /v1/packs/destroy \
     /v1/packs/correct-batch /v1/packs/lock /v1/packs/put-away /v1/packs/quarantine /v1/packs/receive /v1/packs/register /v1/packs/release \
     /v1/packs/return /v1/packs/return-outside /v1/packs/sample /v1/packs/ship-cancel /v1/packs/stolen /v1/packs/take-back \
     /v1/packs/undo /v1/packs/unlock /v1/packs/write-off-partly /v1/readings/import /v1/stock/holds /v1/stock/holds/{id}/release /v1/stock/return \
     /v1/stock/write-off /v1/stocktakes/{number}/approve /v1/stocktakes/{number}/write-off /v1/units/pack /v1/units/unpack \
-    /v1/stock/convert /v1/stock/reverse /v1/dispensings/correct /v1/goods-in/{number}/correct /v1/contract-proposals/{number}/accept /v1/alerts /v1/alerts/{id} /v1/recalls/notices /v1/recalls/notices/{id}/lift";
+    /v1/stock/ship /v1/stock/customer-return /v1/stock/convert /v1/stock/reverse /v1/dispensings/correct /v1/goods-in/{number}/correct /v1/contract-proposals/{number}/accept /v1/alerts /v1/alerts/{id} /v1/recalls/notices /v1/recalls/notices/{id}/lift";
 
 /// The beginnings of the routes that change no stock.
 const NO_STOCK: &str = "/demo /epcis/queries /fhir/$ /fhir/Patient/ /fhir/{kind}/_search /v1/accounts /v1/api-keys /v1/approvals \

@@ -1,7 +1,10 @@
 //! The seller's side of a trade: sales to members, and their returns.
 
-use super::{HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, gtin, pack_code, region, tablets};
-use crate::test_node::TestNode;
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, counts::on_hand_and_usable, gtin, pack_code,
+    prescriptions::with, region, tablets,
+};
+use crate::{stock_balance::fields, test_node::TestNode};
 use serde_json::{Value, json};
 
 const CASE: &str = "(00)095040000000000011";
@@ -64,4 +67,116 @@ async fn recalled_goods_are_received_only_as_a_return_and_stay_blocked() {
         assert_eq!([seller.balanced_units(&gtin(1)).await, seller.units(&gtin(1), "usable").await], [60, 0]);
         assert_eq!(seller.amounts().await, "0 30 0 0 30 0");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_that_the_buyer_doubts_are_quarantined_at_the_seller() {
+    for (reason, is_held, usable) in [(5, false, 60), (6, false, 40), (5, true, 40)] {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        stock_up(seller).await;
+        sell(&node, "8", json!([CASE])).await;
+        buyer.receive(json!([{ "code": CASE }])).await;
+        assert_eq!(buyer.amounts().await, "0 16 0 0 16 0");
+        if is_held {
+            buyer.post("/v1/stock/holds", json!({ "reason": "quality", "lines": [{ "product": gtin(1) }] })).await;
+        }
+        buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}&reason={reason}"), json!([CASE])).await;
+        assert_eq!(incoming(seller).await, json!([["A1", 0, 2]]));
+        seller.post("/v1/packs/receive", json!([CASE])).await;
+        assert_eq!((on_hand_and_usable(seller).await, incoming(seller).await), ([60, usable], json!([])));
+    }
+}
+
+const SHIP: &str = "/v1/stock/ship";
+const TAKE_BACK: &str = "/v1/stock/customer-return";
+
+/// Gives the seller 20 counted packs at a cost of 5, and orders 10 of them at 8.
+async fn order_counted(node: &TestNode) -> [Staff<'_>; 2] {
+    let both @ [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(node, it));
+    let lines = json!([{ "product": gtin(1), "name": "Examplol", "quantity": 10, "price": "8" }]);
+    let order = json!({ "number": "PO-1", "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
+    buyer.post("/v1/purchase-orders", order).await;
+    seller.buy(&gtin(1), 20, "5").await;
+    both
+}
+
+fn goods(lot: &str, quantity: u32) -> Value {
+    json!({ "order": "PO-1", "lines": [{ "code": batch_code(&gtin(1), lot), "quantity": quantity }] })
+}
+
+async fn incoming(staff: Staff<'_>) -> Value {
+    fields(&staff.get("/v1/stock/shipments").await["batches"], &["lot", "in_transit", "returning"])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn counted_goods_are_sold_returned_and_corrected() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let correct = async |booked: Value, quantity: u32| {
+        let request = json!({ "entry": booked["entries"][0]["number"], "quantity": quantity, "reason": "Typo" });
+        seller.post("/v1/stock/reverse", request).await
+    };
+    assert_eq!(seller.refusal(SHIP, goods("A1", 11)).await, "request.order.quantity");
+    correct(seller.post(SHIP, goods("A1", 10)).await, 8).await;
+    assert_eq!(incoming(buyer).await, json!([["A1", 8, 0]]));
+    for wrong in [goods("A7", 8), with(goods("A1", 8), "order", Value::Null)] {
+        assert_eq!(buyer.send("/v1/goods-in", &wrong).await.json()["is_confirmable"], true);
+    }
+    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    seller.post(SHIP, goods("A1", 2)).await;
+    assert_eq!([seller.amounts().await, buyer.amounts().await], ["0 100 50 0 50 80", "0 80 0 0 80 0"]);
+    seller.buy(&gtin(1), 1, "50").await;
+    buyer.post("/v1/stock/return", with(goods("A1", 3), "order", Value::Null)).await;
+    assert_eq!([incoming(seller).await, incoming(buyer).await], [json!([["A1", 0, 3]]), json!([])]);
+    seller.refusal(TAKE_BACK, goods("A1", 11)).await;
+    seller.refusal(TAKE_BACK, goods("A1", 5)).await;
+    correct(seller.post(TAKE_BACK, with(goods("A1", 5), "confirmed", true)).await, 3).await;
+    assert_eq!((on_hand_and_usable(seller).await, incoming(seller).await), ([140, 90], json!([])));
+    assert!(seller.amounts().await.ends_with(" 56"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn blocked_goods_are_not_shipped_and_a_recall_counts_those_on_the_road() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": goods("A1", 15)["lines"] })).await;
+    assert_eq!(seller.refusal(SHIP, goods("A1", 6)).await, "node.stock.held");
+    seller.post(SHIP, goods("A1", 4)).await;
+    Staff::of(&node, REGULATOR)
+        .post("/v1/recalls", json!({ "product": gtin(1), "lot": "A1", "measure": "recall" }))
+        .await;
+    assert_eq!(seller.refusal(SHIP, with(goods("A1", 1), "reason", "Urgent")).await, "rules.state.recalled-lot");
+    buyer.refusal("/v1/goods-in", goods("A1", 4)).await;
+    let counts =
+        async || fields(&json!([seller.progress(&gtin(1), "A1").await["collection"]]), &["uncollected", "collected"]);
+    assert_eq!(counts().await, json!([[5, 15]]));
+    seller.post(TAKE_BACK, goods("A1", 4)).await;
+    assert_eq!([counts().await, incoming(buyer).await], [json!([[1, 19]]), json!([])]);
+    assert_eq!(seller.amounts().await, "0 100 0 0 100 0");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_shipped_batch_is_not_received_as_the_other() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.receive(goods("B2", 4)["lines"].take()).await;
+    for (lot, packs) in [("A1", 6), ("B2", 4)] {
+        seller.post(SHIP, goods(lot, packs)).await;
+    }
+    buyer.refusal("/v1/goods-in", goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", goods("A1", 6)).await;
+    buyer.refusal("/v1/goods-in", goods("A1", 4)).await;
+    let code = pack_code(&gtin(1), "B2", "S1");
+    buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": code }] })).await;
+    assert_eq!(incoming(buyer).await, json!([["B2", 3, 0]]));
+    assert!(
+        buyer
+            .send(&format!("/v1/packs/return?consignee={HOSPITAL}"), &json!([code]))
+            .await
+            .text()
+            .contains("return-outside")
+    );
+    buyer.post("/v1/packs/return-outside", json!([code])).await;
+    assert_eq!(incoming(seller).await, json!([["B2", 3, 1]]));
 }

@@ -118,7 +118,12 @@ impl NodeHandle {
 
     /// Returns a handle whose requests have another staff role than `machine`.
     pub(crate) fn as_staff(&self, role: &str) -> Self {
-        let token = format!("Bearer {}", self.output(&format!("token --subject {role} --staff {role}")).trim());
+        self.with_token(&format!("--subject {role} --staff {role}"))
+    }
+
+    /// Returns a handle whose requests use a token with these options.
+    pub(crate) fn with_token(&self, options: &str) -> Self {
+        let token = format!("Bearer {}", self.output(&format!("token {options}")).trim());
         Self { number: self.number, data: self.data.clone(), agent: self.agent.clone(), token: Arc::new(token.into()) }
     }
 

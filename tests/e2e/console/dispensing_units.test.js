@@ -77,7 +77,7 @@ test("a counted box is dispensed by its serial, and its recalled capsules come b
   await scanFor(page, gs1(gtin, "C1", "S1"), "warning", "Scanned twice");
   await askForPart(page, "6");
   await scanFor(page, gs1(gtin, "C1", "S2"), "success", "6 capsules (22 left)");
-  await scanFor(page, gs1(gtin, "OTHER", "S3"), "error", "No hospital has a record");
+  await scanFor(page, gs1(gtin, "OTHER", "S3"), "error", "There is no record");
   await call("/v1/recalls/notices", { product: gtin, lot: "C1", issuer: "The manufacturer", severity: 1 });
   await scanFor(page, gs1(gtin, "C1", "S4"), "error", "Recalled by a notice");
   await checkScreen(page, "units-desk");

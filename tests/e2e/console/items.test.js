@@ -280,7 +280,7 @@ test("the manufacturer corrects an expiry date and the details, and takes over a
     staff,
   );
   await goTo(page, `/medicines/${product}`);
-  await shows(page, "Recorded by a hospital");
+  await shows(page, "Recorded on arrival");
   const regulator = await openConsole(t, browser, node, "regulator", { path: `/medicines/${product}?action=consent` });
   const { name_en: name } = (await asked(node, "/v1/members")).members.find(({ member }) => member === MAKER);
   await choose(regulator, "Manufacturer", name, name);

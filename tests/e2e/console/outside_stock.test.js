@@ -224,7 +224,7 @@ test("an outside vaccine gets its ATC code and storage limits at goods-in, and i
   const qa = staffToken(node, { member: 1, roles: ["qa"] });
   const medicine = await openConsole(t, browser, node, qa, { path: `/medicines/${gtin}` });
   const takeOver = medicine.getByRole("button", { name: "Take over" });
-  await shows(medicine, "Recorded by a hospital");
+  await shows(medicine, "Recorded on arrival");
   await loaded(medicine);
   await assertAbsent(takeOver);
   await medicine.getByRole("button", { name: "staff-1" }).click();

@@ -133,5 +133,34 @@ test("a hospital gives up a medicine only with the regulator's consent", async (
   await shows(regulator, "White Stone Hospital may then give up");
   await confirm(regulator, "Approve");
   await confirm(page, "Give up the registration");
-  await shows(page, "Recorded by a hospital; the manufacturer is not a member");
+  await shows(page, "Recorded on arrival; the manufacturer is not a member");
+});
+
+test("counted goods go out under an order, and a return comes back on hold", async (t) => {
+  const product = checked("0690123400029");
+  const goods = (quantity) => ({ order: "PO-BAGS", lines: [{ code: gs1(product, "C1"), quantity }] });
+  const saline = { name_en: "Rinsing solution", pack_size: "1 bag" };
+  await call("/v1/goods-in", { lines: [{ code: gs1(product, "C1"), quantity: 50, medicine: saline }] });
+  const supplier = { member: (await call("/v1/me")).member };
+  const { id } = await other.call("/v1/purchase-orders", {
+    number: "PO-BAGS",
+    supplier,
+    lines: [{ product, quantity: 20 }],
+  });
+  const page = await openConsole(t, browser, node, "pharmacist", { path: `/orders/${id}` });
+  await click(page, "Send by count");
+  await choose(page, "Batch", "Rinsing solution", "Rinsing");
+  await fill(page, { Packs: "20" });
+  await checkScreen(page, "order-send-counted");
+  await confirm(page, "Save");
+  await row(page, /C1\s*20\s*20\s*0\s*0/).waitFor();
+  await other.call("/v1/goods-in", goods(20));
+  await other.call("/v1/stock/return", goods(3));
+  await goTo(page, "/receive");
+  await row(page, "PO-BAGS").getByRole("button", { name: "Take back" }).click();
+  await fill(page, { Packs: "3" });
+  await confirm(page, "Save");
+  await goTo(page, `/orders/${id}`);
+  await row(page, /C1\s*20\s*0\s*0\s*3/).waitFor();
+  await checkScreen(page, "order-counted");
 });

@@ -75,7 +75,7 @@ test(
     await click(page, "Give it up");
     await page.getByRole("dialog").waitFor();
     await confirm(page, "Give up the registration");
-    await shows(page, "Recorded by a hospital; the manufacturer is not a member");
+    await shows(page, "Recorded on arrival; the manufacturer is not a member");
     const { tasks } = await asked(node, "/v1/stock/tasks", undefined, token);
     assert.deepEqual(
       tasks.filter(({ kind }) => ["duplicate", "owned-by-mistake"].includes(kind)),

@@ -60,7 +60,7 @@ async function send(request: Request): Promise<Response> {
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
-    if (/^\/v1\/(packs\/|stock\/move)/.test(pathname) && hasWarning(response, "unidentified-medicine"))
+    if (/^\/v1\/(packs\/|stock\/(move|ship))/.test(pathname) && hasWarning(response, "unidentified-medicine"))
       apiEvents.dispatchEvent(new Event("unidentified"));
     return response;
   } catch (error) {

@@ -3679,6 +3679,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stock/customer-return": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Takes back stock without serials from a customer, and puts it on hold */
+        post: operations["post_stock_customer_return"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/stock/given": {
         parameters: {
             query?: never;
@@ -3911,8 +3928,42 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Reverses a write-off of counted stock, or its return to the supplier */
+        /** Reverses a write-off of counted stock, its return to the supplier, or a patient's return */
         post: operations["post_stock_reverse"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/ship": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ships stock without serials under a member's order */
+        post: operations["post_stock_ship"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stock/shipments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists an order's counted shipments and returns, or those on their way here */
+        get: operations["get_stock_shipments"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -5827,7 +5878,7 @@ export interface components {
             /** @description Its ID. */
             id: string;
         };
-        /** @description A request to reverse a write-off or a return to the supplier. */
+        /** @description A request to reverse a write-off or a return. */
         EntryReversal: {
             /**
              * Format: uint64
@@ -5836,12 +5887,12 @@ export interface components {
             entry: number;
             /**
              * Format: uint32
-             * @description The further base units that really left.
+             * @description The further base units.
              */
             loose_units?: number | null;
             /**
              * Format: uint64
-             * @description The packs that really left, if only the quantity was wrong.
+             * @description The packs that really left or came back, if only the quantity was wrong.
              */
             quantity?: number | null;
             /** @description The reason. */
@@ -8544,7 +8595,7 @@ export interface components {
             name?: string | null;
             /** @description The price of one pack as a decimal string, such as `"12.50"`, with at most four decimal places. */
             price?: string | null;
-            /** @description The product's code. It must be on the ledger if the supplier is a member. */
+            /** @description The product's code. If it is not on the ledger, an order to a member needs `name`. */
             product: string;
             /**
              * Format: uint32
@@ -10516,6 +10567,58 @@ export interface components {
             /** @description Whether the node waits for its first administrator. */
             is_open: boolean;
         };
+        /** @description The packs of one batch under one order. */
+        ShippedBatch: {
+            /**
+             * Format: uint32
+             * @description The buyer's member ID.
+             */
+            buyer: number;
+            /** @description Whether the line lists returned packs with serials, which the seller scans at goods-in. */
+            has_serials: boolean;
+            /**
+             * Format: uint64
+             * @description The part of them that the buyer has not received.
+             */
+            in_transit: number;
+            /** @description The batch number. */
+            lot: string;
+            /** @description The order's number. */
+            number: string;
+            /** @description The order's ID. */
+            order: string;
+            /** @description The product's code, as ordered. */
+            product: string;
+            /**
+             * Format: uint64
+             * @description The packs that the buyer has sent back, and that the seller has not received.
+             */
+            returning: number;
+            /**
+             * Format: uint32
+             * @description The seller's member ID.
+             */
+            seller: number;
+            /**
+             * Format: uint64
+             * @description The packs that the seller has shipped by count.
+             */
+            shipped: number;
+            /**
+             * Format: uint64
+             * @description The packs that the seller has taken back.
+             */
+            taken_back: number;
+        };
+        /** @description The counted shipments and the returns of one or several orders. */
+        ShippedBatches: {
+            /** @description The batches. */
+            batches: components["schemas"]["ShippedBatch"][];
+            /** @description True if the other party has newer figures that have not reached this node. */
+            is_outdated: boolean;
+            /** @description For one order: true if the other party cannot know this member's newest figures yet. */
+            is_unsent: boolean;
+        };
         /** @description A request to redeem an invitation. */
         ShownInvitation: {
             /** @description The code issued at the counter. */
@@ -10584,7 +10687,7 @@ export interface components {
             product: string;
             /**
              * Format: uint64
-             * @description The number of its journal entry, for a write-off or a return to the supplier. `POST /v1/stock/reverse` takes it.
+             * @description The number of its journal entry, for a write-off or a return. `POST /v1/stock/reverse` takes it.
              */
             removal?: number | null;
             /** @description For `dispensed` stock that came back: `undo` or `return`. */
@@ -10816,6 +10919,22 @@ export interface components {
              * @description The site number of the ward that holds the packs, if a breakdown by ward was requested.
              */
             ward?: number | null;
+        };
+        /** @description A request to ship whole packs by count under a member's order, or to take them back. */
+        StockSaleRequest: {
+            /**
+             * @description Whether to take back more than the customer has booked as returned.
+             * @default false
+             */
+            confirmed?: boolean;
+            /** @description The batches and their quantities. */
+            lines: components["schemas"]["CountedLine"][];
+            /** @description A ward's name or a site number. Defaults to the store. */
+            location?: string | null;
+            /** @description The order's number or ID. */
+            order: string;
+            /** @description The reason for a return, or for shipping goods that do not fit the order. */
+            reason?: string | null;
         };
         /** @description One question for a pharmacist. */
         StockTask: {
@@ -21863,6 +21982,53 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    post_stock_customer_return: {
+        parameters: {
+            query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StockSaleRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_stock_given: {
         parameters: {
             query?: never;
@@ -22455,7 +22621,10 @@ export interface operations {
     };
     post_stock_reverse: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -22490,6 +22659,86 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_ship: {
+        parameters: {
+            query?: {
+                /** @description The real time of a late entry: `YYYY-MM-DD HH:MM` in the node's time zone, or RFC 3339. It needs a pharmacist. */
+                happened_at?: string;
+                /** @description The reason for the late entry. It must not name a patient. */
+                late_reason?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StockSaleRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JournalPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_stock_shipments: {
+        parameters: {
+            query?: {
+                /** @description The order's number or ID. */
+                order?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ShippedBatches"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ShippedBatches"];
                 };
             };
             default: components["responses"]["Problem"];

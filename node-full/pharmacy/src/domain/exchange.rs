@@ -44,6 +44,9 @@ pub(crate) trait DocumentKind: Sync {
     /// The time between two calls of [`Self::wanted`].
     const INTERVAL: Duration;
 
+    /// Whether a reader needs its own copy although the sender shares its node.
+    const IS_COPIED_LOCALLY: bool = false;
+
     /// Lists the documents to fetch, the most urgent first, each with the member that asks.
     fn wanted(&self) -> Result<Vec<(MemberId, Self::Name)>>;
 
@@ -112,6 +115,12 @@ pub(crate) async fn run<K: DocumentKind>(node: &Node, kind: &K) {
             _ = tick.tick() => None,
             Ok(message) = inbox.recv() => Some(message),
         };
+        if K::IS_COPIED_LOCALLY
+            && received.is_none()
+            && let Err(error) = block_in_place(|| exchange.copy_locally())
+        {
+            tracing::error!(fault = %error, "private documents could not be copied");
+        }
         let Some(link) = node.link().filter(|_| !node.is_alone()) else { continue };
         let outgoing = block_in_place(|| match received {
             Some(bytes) => exchange.receive(&bytes).map(Vec::from_iter),
@@ -129,6 +138,22 @@ pub(crate) async fn run<K: DocumentKind>(node: &Node, kind: &K) {
 }
 
 impl<K: DocumentKind> DocumentExchange<'_, K> {
+    fn copy_locally(&self) -> Result {
+        for (reader, name) in self.kind.wanted()? {
+            if let Some(access) =
+                self.kind.access(&name)?.filter(|it| self.is_sender(it) && it.readers.contains(&reader))
+                && let Some(document) = self.kind.export(&name, &access)?
+            {
+                self.kind.import(&name, &access, &document)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn is_sender(&self, access: &Access) -> bool {
+        self.node.author().members().iter().any(|member| access.senders.contains(member))
+    }
+
     /// Builds requests for the missing documents that are due. The delay between requests for one document doubles.
     fn requests(&mut self) -> Result<Vec<Vec<u8>>> {
         let (node, mut messages) = (self.node, Vec::new());
@@ -167,8 +192,7 @@ impl<K: DocumentKind> DocumentExchange<'_, K> {
     }
 
     fn answer(&mut self, request: &Message<K::Name>, access: &Access) -> Result<Option<Vec<u8>>> {
-        let is_sender = self.node.author().members().iter().any(|member| access.senders.contains(member));
-        if !is_sender || self.answered.insert(request.public, request.time_ms).is_some() {
+        if !self.is_sender(access) || self.answered.insert(request.public, request.time_ms).is_some() {
             return Ok(None);
         }
         let Some(mut document) = self.kind.export(&request.name, access)? else { return Ok(None) };

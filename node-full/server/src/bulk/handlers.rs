@@ -13,10 +13,11 @@ use medproof_ledger::node::Node;
 use medproof_pharmacy::{
     domain::stock::counted::{
         service,
-        service::{Booking, overview, requests},
+        service::{Booking, overview, requests, sales},
         types::{JournalAnchored, JournalEntry, JournalPage},
     },
     domain::stock::{handover, late::LateParams},
+    domain::trade::service::orders::shipments,
     workflows::corrections::{late_move, removal},
     workflows::goods_in::service::adapters,
 };
@@ -87,6 +88,53 @@ pub(crate) async fn return_to_supplier(
     book(&app.node, &context, &bytes, |node, origin, request| {
         requests::return_as_of(node, origin, request, late.as_ref())
     })
+}
+
+/// Books a shipment to a customer.
+pub(crate) async fn ship(
+    State(app): State<SharedState>,
+    late: Query<LateParams>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let late = late.checked(&app.node, context.caller()?)?;
+    let mut warning = None;
+    let response = book(&app.node, &context, &bytes, |node, origin, request| {
+        let booked = sales::ship(node, origin, request, late.as_ref());
+        booked.inspect(|entries| warning = handover::booking_warning(node, origin.member, entries))
+    })?;
+    Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(&app.node))))
+}
+
+/// Books a customer's return.
+pub(crate) async fn take_back(
+    State(app): State<SharedState>,
+    late: Query<LateParams>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let late = late.checked(&app.node, context.caller()?)?;
+    book(&app.node, &context, &bytes, |node, origin, request| sales::take_back(node, origin, request, late.as_ref()))
+}
+
+/// The order whose shipments are wanted.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ShipmentParams {
+    /// The order's number or ID.
+    order: Option<String>,
+}
+
+/// Lists counted shipments and returns.
+pub(crate) async fn shipments(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    query: Query<ShipmentParams>,
+) -> HandlerResult {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| match &query.order {
+        Some(order) => shipments::of_order(&app.node, member, order),
+        None => shipments::incoming(&app.node, member),
+    })?))
 }
 
 /// The filters for balances and journal entries.

@@ -7,10 +7,11 @@ use crate::{
 };
 use medproof_pharmacy::domain::stock::counted::types::{
     CountedBalances, JournalAnchored, JournalCheck, JournalPage, RequestLine, StockDeliveryRequest, StockMoveRequest,
-    StockWriteOffRequest,
+    StockSaleRequest, StockWriteOffRequest,
 };
+use medproof_pharmacy::domain::trade::types::orders::ShippedBatches;
 use medproof_pharmacy::workflows::corrections::removal::EntryReversal;
-use medproof_platform::permission::{STOCK_READERS, SUPPLY_CHAIN};
+use medproof_platform::permission::{READ_ORDERS, STOCK_READERS, SUPPLY_CHAIN};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/stock/receive", |method| on(method, handlers::receive))
@@ -43,6 +44,22 @@ pub(crate) const ROUTES: &[Route] = &[
         .members(SUPPLY_CHAIN)
         .body::<StockDeliveryRequest<RequestLine>>()
         .returns::<JournalPage>(),
+    Route::post("/v1/stock/ship", |method| on(method, handlers::ship))
+        .summary("Ships stock without serials under a member's order")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<StockSaleRequest>()
+        .returns::<JournalPage>(),
+    Route::post("/v1/stock/customer-return", |method| on(method, handlers::take_back))
+        .summary("Takes back stock without serials from a customer, and puts it on hold")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<StockSaleRequest>()
+        .returns::<JournalPage>(),
+    Route::get("/v1/stock/shipments", |method| on(method, handlers::shipments))
+        .summary("Lists an order's counted shipments and returns, or those on their way here")
+        .allow(READ_ORDERS)
+        .returns::<ShippedBatches>(),
     Route::get("/v1/stock/counted", |method| on(method, handlers::balances))
         .summary("Lists stock without serials by batch and location")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])

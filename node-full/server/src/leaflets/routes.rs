@@ -13,7 +13,7 @@ use medproof_pharmacy::domain::leaflets::types::{
     LeafletHistory, LeafletPreview, LeafletWithdrawal, NewLeaflet, PublishedLeaflet,
 };
 use medproof_platform::{
-    permission::{ALL_STAFF, CHANGE_PRODUCT},
+    permission::{ALL_STAFF, PUBLISH_LEAFLET},
     submit::types::LedgerReceipt,
 };
 
@@ -36,20 +36,20 @@ pub(crate) const ROUTES: &[Route] = &[
         .produces(&[BINARY]),
     Route::post("/v1/leaflets/preview", |method| on(method, handlers::preview))
         .summary("Converts a leaflet and shows the effect of publishing it")
-        .allow(CHANGE_PRODUCT)
+        .allow(PUBLISH_LEAFLET)
         .read_only()
         .max_body(16 * MIB)
         .body::<NewLeaflet>()
         .returns::<LeafletPreview>(),
     Route::post("/v1/leaflets", |method| on(method, handlers::publish))
         .summary("Publishes a previewed leaflet, as the product's issuer or a regulator")
-        .allow(CHANGE_PRODUCT)
+        .allow(PUBLISH_LEAFLET)
         .max_body(16 * MIB)
         .body::<NewLeaflet>()
         .returns::<PublishedLeaflet>(),
     Route::post("/v1/leaflets/withdraw", |method| on(method, handlers::withdraw))
         .summary("Withdraws a current leaflet")
-        .allow(CHANGE_PRODUCT)
+        .allow(PUBLISH_LEAFLET)
         .body::<LeafletWithdrawal>()
         .returns::<LedgerReceipt>(),
 ];

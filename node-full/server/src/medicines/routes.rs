@@ -83,7 +83,6 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/import", |method| on(method, import::register))
         .summary("Registers the medicines, lots and packs in a list")
         .staff(&[Pharmacist, Qa, Machine])
-        .members(ISSUERS)
         .max_body(16 * MIB)
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()

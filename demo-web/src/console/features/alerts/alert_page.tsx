@@ -67,6 +67,9 @@ export function AlertPage(): ReactNode {
             <Facts alert={alert} />
             {alert.subjects.length > 0 && <SubjectTable alert={alert} />}
             {alert.cause === "report" && alert.details.has_private_parts && <ReportDetails id={alert.id} />}
+            {alert.details.reports?.map((id) => (
+              <ReportDetails key={id} id={id} />
+            ))}
             {alert.code === "node.stock.temperature" && <TemperatureDetails key={alert.id} alert={alert} />}
             <OutcomeHistory alert={alert} />
           </>

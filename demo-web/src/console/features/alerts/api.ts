@@ -34,6 +34,8 @@ export interface Details {
   signs?: string[];
   reasons?: string[];
   has_private_parts?: boolean;
+  /** The IDs of the public's reports that another member has confirmed. */
+  reports?: string[];
   /** The user who opened a patient's records, or dispensed more than was in stock. */
   subject?: string;
   patient?: string;

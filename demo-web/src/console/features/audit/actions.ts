@@ -59,6 +59,8 @@ export const ACTIONS: readonly Action[] = [
     ["Cancel the registration of packs", "注销误登记的追溯码"],
     "Cancelled the registration of packs",
   ],
+  ["POST /v1/stock/ship", ["Send counted stock", "按数量出库"], "Sent counted stock"],
+  ["POST /v1/stock/customer-return", ["Take back a customer's return", "销后退回"], "Took back a customer's return"],
   [
     "POST /v1/stock/reverse",
     ["Reverse a write-off or return", "冲红报损、退货或退药"],

@@ -107,6 +107,8 @@ const JOURNAL_KINDS: Record<string, Text> = {
   "stock-undo": ["Undid a dispensing", "撤销发药"],
   "stock-patient-return": ["Took back dispensed medicine", "退药"],
   "stock-write-off": ["Wrote off", "报损"],
+  "stock-shipment": ["Sent by count", "销售出库"],
+  "stock-customer-return": ["Taken back from a customer", "销后退回"],
   "stock-supplier-return": ["Returned to the supplier", "退货"],
   "stock-hold": ["Quarantined", "隔离"],
   "stock-release": ["Released from quarantine", "解除隔离"],

@@ -29,7 +29,7 @@ export const stateOf = (state: string): [Text, Tone] => STATES[state] ?? [["Unkn
 
 const EVENTS: Record<string, Text> = {
   "product-register": ["Registered", "登记"],
-  "product-record": ["Recorded by a hospital", "医院录入"],
+  "product-record": ["Recorded on arrival", "收货时录入"],
   "product-change": ["Details changed", "信息变更"],
   "product-take-over": ["Taken over", "生产企业接管"],
   "product-alias": ["Code added", "添加编码"],
@@ -42,10 +42,10 @@ const EVENTS: Record<string, Text> = {
   "lot-report-dismiss": ["Recall report dismissed", "驳回召回报告"],
   "pack-lot-correct": ["Batch corrected", "更正批号"],
   "lot-release": ["Batch released", "批次放行"],
-  "lot-record": ["Recorded by a hospital", "医院录入"],
+  "lot-record": ["Recorded on arrival", "收货时录入"],
   "lot-correct": ["Expiry date corrected", "更正有效期"],
   "pack-register": ["Registered", "赋码登记"],
-  "pack-record": ["Recorded by a hospital", "医院录入"],
+  "pack-record": ["Recorded on arrival", "收货时录入"],
   "pack-alias": ["Code added", "关联追溯码"],
   aggregate: ["Packed", "装箱"],
   disaggregate: ["Unpacked", "拆箱取出"],

@@ -96,7 +96,7 @@ export const MESSAGES = defineMessages({
   holders: ["Where the packs are", "药品分布"],
   noHolders: ["No pack of this batch is registered", "该批次尚未登记追溯码"],
   issuer: ["Released by", "放行单位"],
-  recorded: ["Recorded by a hospital; the manufacturer is not a member", "由医院录入，生产企业尚未加入"],
+  recorded: ["Recorded on arrival; the manufacturer is not a member", "收货时录入，生产企业尚未加入"],
   released: ["On the ledger since", "登记日期"],
   batches: ["Batches", "批次"],
   noBatches: ["This medicine has no batch yet", "该药品暂无批次"],

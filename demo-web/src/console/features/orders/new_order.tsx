@@ -9,7 +9,7 @@ import { useMembers } from "../../api/queries.js";
 import { useStored } from "../../auth/stored.js";
 import { useUser } from "../../auth/user.js";
 import { ErrorAlert } from "../../components/error_alert.js";
-import { MedicineSelect, MemberSelect } from "../../components/fields.js";
+import { MemberSelect } from "../../components/fields.js";
 import { OverrideOffer } from "../../components/override_offer.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
@@ -145,7 +145,7 @@ export function NewOrder(): ReactNode {
             </Row>
           </Card>
           <Card size="small" title={<h2>{t("lines")}</h2>}>
-            <LineFields isOutside={isOutside} onChange={save} />
+            <LineFields onChange={save} />
           </Card>
           {isRefused && sent ? (
             <OverrideOffer
@@ -171,7 +171,7 @@ export function NewOrder(): ReactNode {
   );
 }
 
-function LineFields({ isOutside, onChange }: { isOutside: boolean; onChange: () => void }): ReactNode {
+function LineFields({ onChange }: { onChange: () => void }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const form = Form.useFormInstance<OrderValues>();
   const unique = (_: unknown, product: string | undefined): Promise<void> => {
@@ -186,26 +186,20 @@ function LineFields({ isOutside, onChange }: { isOutside: boolean; onChange: () 
         <>
           {fields.map(({ key, name }) => (
             <Row key={key} gutter={16}>
-              <Col xs={24} md={isOutside ? 7 : 13}>
+              <Col xs={24} md={7}>
                 <Form.Item
                   name={[name, "product"]}
                   label={common("medicine")}
                   rules={[{ required: true, message: t("productRequired") }, { validator: unique }]}
                 >
-                  {isOutside ? (
-                    <ProductSelect onName={(text) => (form.setFieldValue(["lines", name, "name"], text), onChange())} />
-                  ) : (
-                    <MedicineSelect />
-                  )}
+                  <ProductSelect onName={(text) => (form.setFieldValue(["lines", name, "name"], text), onChange())} />
                 </Form.Item>
               </Col>
-              {isOutside && (
-                <Col xs={24} md={6}>
-                  <Form.Item name={[name, "name"]} label={t("productName")}>
-                    <Input maxLength={100} />
-                  </Form.Item>
-                </Col>
-              )}
+              <Col xs={24} md={6}>
+                <Form.Item name={[name, "name"]} label={t("productName")}>
+                  <Input maxLength={100} />
+                </Form.Item>
+              </Col>
               <Col xs={10} md={4}>
                 <Form.Item
                   name={[name, "quantity"]}

@@ -26,6 +26,7 @@ import {
   useLineNames,
   useSupplierNames,
 } from "./api.js";
+import { CountedGoods } from "./counted_goods.js";
 import { CancelOrderDialog, ConfirmOrderDialog, DiscrepancyDialog } from "./dialogs.js";
 import { Invoices } from "./invoices.js";
 import { MESSAGES } from "./messages.js";
@@ -69,6 +70,7 @@ export function OrderPage(): ReactNode {
           <>
             {order && <Summary order={order} />}
             {order && <Lines order={order} />}
+            {typeof order?.supplier.member === "number" && <CountedGoods order={order} />}
             {typeof order?.supplier.member === "number" && <Invoices order={order} />}
             {steps.length > 0 && <Steps steps={steps} order={order} />}
           </>

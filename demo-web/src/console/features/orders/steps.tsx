@@ -28,7 +28,8 @@ export function Steps({ steps, order }: { steps: Step[]; order: Order | undefine
       (last === undefined || readDocument(last).withdrawn !== readDocument(advice).codes.length)
     );
   };
-  const items = steps.map((step) => {
+  const shown = steps.filter(({ trade }) => !trade.startsWith(STATEMENT_PREFIX));
+  const items = shown.map((step) => {
     const document = readDocument(step);
     const kind = document.isCancellation
       ? "cancellation"
@@ -128,3 +129,5 @@ export function ItemList({ title, items }: { title: string; items: readonly Repo
 }
 
 const MAX_UNFOLDED = 6;
+/** The start of the ID of a step with a party's counted goods. Those have a table of their own. */
+const STATEMENT_PREFIX = "636f756e74656431";

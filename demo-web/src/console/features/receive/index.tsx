@@ -1,5 +1,6 @@
 import { InboxOutlined } from "@ant-design/icons";
 import type { Feature } from "../../feature.js";
+import { loadCountedTodos } from "../orders/counted_goods.js";
 import { IncomingFigure, loadIncomingTodos } from "./incoming.js";
 import { MESSAGES } from "./messages.js";
 import { Receipts } from "./receipts.js";
@@ -25,7 +26,10 @@ export const feature: Feature = {
         user.roles.some((role) => role === "qa" || role === "auditor"),
     },
   ],
-  todos: [{ name: "deliveries", requires, load: loadIncomingTodos }],
+  todos: [
+    { name: "deliveries", requires, load: loadIncomingTodos },
+    { name: "counted-deliveries", requires, load: loadCountedTodos },
+  ],
   widgets: [{ slot: "figure", order: 45, requires, component: IncomingFigure }],
   Notice: DeliveryNotice,
 };

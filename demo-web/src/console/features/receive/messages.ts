@@ -95,8 +95,8 @@ export const MESSAGES = defineMessages({
     "与已有药品的信息相同，但编码不同。",
   ],
   "warning.blocked-return": [
-    "Returned goods that are recalled, on hold or expired. They stay blocked; keep them apart.",
-    "退回的药品已召回、停用或过期，入库后仍不可使用，请单独存放。",
+    "Returned goods that are faulty, recalled, on hold or expired. They stay blocked; keep them apart.",
+    "退回的药品有质量问题或已召回、停用、过期，入库后仍不可使用，请单独存放。",
   ],
   "warning.possibly-recalled": [
     "A recall letter may cover these goods. They are blocked until a pharmacist decides.",

@@ -12,6 +12,7 @@ import { normaliseCode, parseCode } from "../../scanner/codes.js";
 import { useScanner } from "../../scanner/scanner.js";
 import { playSound } from "../../scanner/sounds.js";
 import { ProductSelect } from "../orders/product_select.js";
+import { CountedGoods } from "../orders/counted_goods.js";
 import { type Check, type CheckedLine, FINDINGS, useCheck, withEffect } from "./check.js";
 import { DespatchComparison, OrderComparison } from "./comparison.js";
 import { ConfirmDialog } from "./confirm_dialog.js";
@@ -87,6 +88,7 @@ export function Scanning({ receiving }: { receiving: Receiving }): ReactNode {
           )}
         </Flex>
       </Card>
+      {!isBegun && <CountedGoods />}
       {!isBegun && <IncomingList />}
       {editing && (
         <DetailsDialog

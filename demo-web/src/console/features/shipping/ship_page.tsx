@@ -20,6 +20,7 @@ import { formatNumber } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { type Order, orderNumber, unshipped, useLineNames, useOrder } from "../orders/api.js";
+import { CountedGoods } from "../orders/counted_goods.js";
 import { MESSAGES } from "./messages.js";
 import { type Destination, type Shipping, useShipping } from "./shipment.js";
 
@@ -98,6 +99,7 @@ function Picking({ order }: { order?: Order }): ReactNode {
           </Flex>
         </Flex>
       </Card>
+      {order && <CountedGoods order={order} />}
       {isConfirming && (
         <ShipDialog
           order={order}

@@ -13,7 +13,7 @@ export function ReverseButton({ number, entry }: { number: number; entry: Schema
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
   const [isOpen, setOpen] = useState(false);
-  const amountLabel = t(entry.reversal ? "returned" : "amount");
+  const amountLabel = t(entry.change.value > 0 ? "returned" : "amount");
   const submit = ({ reason, amount }: { reason: string; amount?: PacksAndUnits }): Promise<unknown> =>
     api.POST("/v1/stock/reverse", { body: { entry: number, reason, ...amount } });
   return (
@@ -25,10 +25,13 @@ export function ReverseButton({ number, entry }: { number: number; entry: Schema
         <FormDialog title={t("reverse")} success={t("done")} onSubmit={submit} onClose={() => setOpen(false)}>
           <p>
             <strong>
-              {formatTime(entry.time_ms)} · {printable(entry.lot)} · <QuantityText quantity={entry.change} />
+              #{number} · {formatTime(entry.time_ms)} · {printable(entry.lot)} ·{" "}
+              <QuantityText quantity={entry.change} />
             </strong>
           </p>
-          <p>{t(entry.reversal ? "returnEffect" : "effect")}</p>
+          {entry.document && <p className="secondary">{printable(entry.document)}</p>}
+          {entry.reversal && <p>{t("returnEffect")}</p>}
+          {entry.change.value < 0 && <p>{t("effect")}</p>}
           <Form.Item name="amount" label={amountLabel} extra={t("amountHint")}>
             <QuantityInput label={amountLabel} contents={entry.change} />
           </Form.Item>
@@ -52,7 +55,7 @@ const MESSAGES = defineMessages({
     "The stock, the patient's record and the prescription follow the right quantity.",
     "库存、患者用药记录和处方余量按实际退药数量更正。",
   ],
-  returned: ["Quantity that really came back", "实际退药数量"],
+  returned: ["Quantity that really came back", "实际退回数量"],
   amountHint: [
     "The right total of the original entry, whatever was corrected since. Leave it empty to reverse all of it.",
     "请填写原记录的正确总数，不是差额；整笔冲红的不必填写。",

@@ -6,7 +6,7 @@
 use medproof_basics::{
     caller::{Caller, StaffRole},
     code::Code,
-    db::{Readable, Scope, Table, Transaction},
+    db::{Scope, Table, Transaction},
     error::Result as NodeResult,
     keyring::random,
 };
@@ -58,8 +58,14 @@ pub(crate) fn queue(tx: &Transaction<'_>, key: &(MemberId, PackId, Digest), inte
 }
 
 /// Returns true if a patient has units of the pack that the ledger still counts.
-pub(crate) fn is_waiting(rows: &impl Readable, member: MemberId, pack: &PackId) -> NodeResult<bool> {
-    Ok(HandedOver::PENDING.under(rows, &(member, pack.clone())).first()?.is_some())
+pub(crate) fn is_waiting(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> NodeResult<bool> {
+    let key = (member, pack.clone());
+    for rest in WRITE_OFFS_DUE.under(index.view(), &key).values() {
+        if index.quantity_left(pack)? > Some(rest?) {
+            return Ok(true);
+        }
+    }
+    Ok(HandedOver::PENDING.under(index.view(), &key).first()?.is_some())
 }
 
 /// Builds the action that takes `amount` units from a pack, or empties it.
@@ -117,3 +123,5 @@ fn is_gone(problem: &Problem) -> bool {
 
 /// The requests whose dispensing the ledger refused at first.
 pub(crate) const REFUSED: Table<(MemberId, Digest), ()> = Table::new("dispensing-refused");
+/// The units that are really left in a pack after a late entry that the ledger lacks, by that entry's ID.
+pub(crate) const WRITE_OFFS_DUE: Table<(MemberId, PackId, Digest), u16> = Table::new("late-write-off-due");

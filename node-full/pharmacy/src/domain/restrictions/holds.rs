@@ -37,7 +37,7 @@ pub enum Hold {
     Suspect,
     /// A recall notice.
     Notice,
-    /// A node contract's action.
+    /// A node contract's action, or another concern about the quality.
     Contract,
 }
 

@@ -20,11 +20,13 @@ use medproof_core::{
     identity::{Lot, PackId},
     log::LeafIndex,
 };
+use medproof_ledger::items;
 use medproof_platform::{
     api::{names, problem::Problem},
     history,
 };
 use medproof_rules::body::{Act, TradeId, number};
+use std::collections::BTreeSet;
 
 /// The meaning of a movement for the costs.
 pub(super) enum Origin {
@@ -131,7 +133,30 @@ impl OriginReader<'_> {
         };
         let trade = if let Act::Receive(receive) = &body.act { receive.trade } else { None };
         let lot = if let Act::PackRecord(record) = &body.act { &record.lot } else { &self.row.key.lot };
-        self.purchase(Position::Log(at.0), lot, receipt, trade).map(Some)
+        let purchase = self.purchase(Position::Log(at.0), lot, receipt, trade)?;
+        if purchase.cost.is_none() && matches!(body.act, Act::Receive(_)) {
+            return self.purchase(Position::Log(at.0), lot, receipt, self.shipped_under(&body.act, at)?).map(Some);
+        }
+        Ok(Some(purchase))
+    }
+
+    /// Returns the trade under which the row's packs were shipped, if all have the same.
+    fn shipped_under(&self, receipt: &Act, at: LeafIndex) -> Result<Option<TradeId>, Problem> {
+        let index = self.books.book.index();
+        let mut shipments = BTreeSet::new();
+        for item in items::affected_by(receipt) {
+            let steps = index.custody(&item.path(&index.paths()))?;
+            if history::packs_at(&index, vec![item], at)?.iter().any(|it| it.product == self.row.key.product) {
+                let last = steps.iter().rfind(|(it, step)| *it < at && step.entry().kind == number::SHIP);
+                shipments.extend(last.map(|(it, _)| *it));
+            }
+        }
+        let mut orders = BTreeSet::new();
+        for shipment in shipments {
+            let Act::Ship(fields) = history::act_at(&index, shipment)? else { continue };
+            orders.insert(fields.trade.map_or(Ok(None), |step| self.books.orders.id_of(step))?);
+        }
+        Ok(orders.pop_first().flatten().filter(|_| orders.is_empty()))
     }
 
     fn purchase(

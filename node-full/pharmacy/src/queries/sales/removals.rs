@@ -2,15 +2,18 @@
 //!
 //! A shipment under an order is a sale. Goods that come back reverse the movement with which they left.
 
-use super::{movements::position, origin::OriginReader};
+use super::{
+    movements::{Books, position},
+    origin::OriginReader,
+};
 use crate::domain::{
-    money::UnitValue,
+    money::{Money, UnitValue},
     prices::{Position, Price},
     stock::{
-        counted::service::{batch::signed, corrections::Correction},
+        counted::service::{batch::signed, corrections::Correction, journal},
         inventory::types::balance::StockFlows,
     },
-    trade::service::{orders, returns::OriginCheck},
+    trade::service::{orders, orders::statement::SALES, returns::OriginCheck},
 };
 use medproof_core::log::LeafIndex;
 use medproof_ledger::items;
@@ -44,7 +47,7 @@ impl OriginReader<'_> {
                 let left_at = Position::Journal(Correction::root(self.books.book.rows(), self.books.member, number)?);
                 let kind = if flows.returned == 0 { RemovalKind::Loss } else { RemovalKind::Return };
                 let units = -std::mem::take(&mut flows.written_off) - std::mem::take(&mut flows.returned);
-                Ok(vec![Removal { left_at, units, kind }])
+                Ok(vec![self.counted_sale(number, units)?.unwrap_or(Removal { left_at, units, kind })])
             }
             Position::Log(at) if flows.returned > 0 => {
                 Ok(vec![self.shipment(at, -std::mem::take(&mut flows.returned))?])
@@ -64,6 +67,21 @@ impl OriginReader<'_> {
         }
     }
 
+    /// Reads the entry `number`, if it belongs to a sale. A batch's shipments under one order count as one removal.
+    fn counted_sale(&self, number: u64, units: i64) -> Result<Option<Removal>, Problem> {
+        let Books { book, member, orders, currency, .. } = self.books;
+        let Some(sale) = journal::entry(book.rows(), *member, number)?.sale() else { return Ok(None) };
+        let key = (*member, self.row.key.product.clone(), self.row.key.lot.clone(), sale.order);
+        let Some(first) = SALES.get(book.rows(), &key)? else { return Ok(None) };
+        let kind = self.sale_at(orders::selling_price(orders, sale.order, &key.1, currency)?);
+        Ok(Some(Removal { left_at: Position::Journal(first), units, kind }))
+    }
+
+    fn sale_at(&self, price: Option<Money>) -> RemovalKind {
+        let currency = &self.books.currency;
+        RemovalKind::Sale(price.and_then(|it| Price::new(it, currency, None).unit_value(self.contents, currency)))
+    }
+
     fn shipment(&self, at: u64, units: i64) -> Result<Removal, Problem> {
         let books = self.books;
         let mut kind = RemovalKind::Return;
@@ -73,8 +91,7 @@ impl OriginReader<'_> {
         {
             let price =
                 orders::agreed_price(&books.orders, (fields.consignee, step), &self.row.key.product, &books.currency)?;
-            let price = price.map(|it| Price::new(it, &books.currency, None));
-            kind = RemovalKind::Sale(price.and_then(|it| it.unit_value(self.contents, &books.currency)));
+            kind = self.sale_at(price);
         }
         Ok(Removal { left_at: Position::Log(at), units, kind })
     }

@@ -112,7 +112,7 @@ pub(super) fn movements(
     for (row, origin, flows, contents, balance, total) in movements {
         let mut entry = CardEntry {
             reversal: None,
-            removal: (!row.key.is_serialised && flows.written_off + flows.returned > 0).then_some(row.position),
+            removal: is_reversible(book, member, &row, flows)?.then_some(row.position),
             time_ms: row.time.0,
             kind: if origin.is_correction { "batch_corrected" } else { kind(flows) }.to_owned(),
             product: product_text(&row.key.product),
@@ -131,6 +131,15 @@ pub(super) fn movements(
         entries.push((row, entry));
     }
     Ok(entries)
+}
+
+/// Returns true for counted goods that are written off, sent away or taken back from a customer.
+fn is_reversible(book: &StockBook, member: MemberId, row: &CardRow, flows: StockFlows) -> Result<bool, Problem> {
+    let removed = flows.written_off + flows.returned;
+    if row.key.is_serialised || removed == 0 {
+        return Ok(false);
+    }
+    Ok(journal::entry(book.rows(), member, row.position)?.sale().is_some_and(|it| it.is_return) == (removed < 0))
 }
 
 /// Lists the dispensings that a movement makes or reverses.

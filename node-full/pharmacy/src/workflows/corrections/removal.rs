@@ -15,7 +15,7 @@ use crate::domain::{
         },
         types::{EntryDetails, EntryKind, JournalEntry},
     },
-    trade::service::orders::receipts::Purchase,
+    trade::service::orders::{receipts::Purchase, sale::Sale},
 };
 use crate::workflows::dispensing::service::return_correction::ReturnCorrection;
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
@@ -57,7 +57,9 @@ pub fn reverse(
     let index = LedgerIndex::new(&view);
     let exists = (1..=Head::read(&view, member)?.count).contains(&request.entry);
     let entry = exists.then(|| journal::entry(&view, member, request.entry)).transpose()?;
-    let entry = entry.filter(|it| it.is_removal() || it.kind == EntryKind::PatientReturn).ok_or_else(refusal)?;
+    let entry = entry
+        .filter(|it| it.is_removal() || it.sale().is_some() || it.kind == EntryKind::PatientReturn)
+        .ok_or_else(refusal)?;
     let batch = Batch::find(&index, &names::product(&entry.product)?, &names::lot(&entry.lot)?)?;
     let site = SiteId(entry.site);
     controlled::require_countersigner(&index, member, [&batch.product])?;
@@ -66,17 +68,28 @@ pub fn reverse(
     if entry.kind == EntryKind::PatientReturn {
         return ReturnCorrection { entry: &entry, right, details: details(&entry, &reason) }.book(node, records, call);
     }
-    let purchase = entry.details.order.as_ref().map(|order| Purchase::find(node, member, order)).transpose()?;
+    let sale = entry.sale().map(|it| Sale::of_entry(node, it)).transpose()?;
+    let order = entry.details.order.as_ref().filter(|_| sale.is_none());
+    let purchase = order.map(|order| Purchase::find(node, member, order)).transpose()?;
     let entries = writer::commit(node, booking, entry.kind, |journal| {
         location::require_known(node, journal.tx, member, site)?;
         let contents = journal.stock(&batch, site)?.contents;
         let root = Correction::root(journal.tx, member, entry.number)?;
         let booked = -journal.net_units((&batch, site), root, Some(entry.kind))?;
         let right = right.map_or(Ok(0), |it| it.units(contents))?;
-        if booked <= 0 || booked == right {
+        if entry.sale().is_some_and(|it| it.is_return) {
+            journal.correct_return((&batch, None), &entry, right, details(&entry, &reason))?;
+        } else if booked <= 0 || booked == right {
             return Err(refusal());
+        } else if sale.is_some() && right > booked {
+            return Err(invalid::parameter("quantity").because("invalid.shipment-increase"));
+        } else {
+            book(journal, (&batch, &entry, root), [booked, right], reason)?;
         }
-        book(journal, (&batch, &entry, root), [booked, right], reason)?;
+        if let Some(sale) = &sale {
+            let is_whole = right.unsigned_abs().is_multiple_of(contents.size());
+            return if is_whole { sale.check_returns(journal.tx) } else { Err(invalid::parameter("loose_units")) };
+        }
         let Some(purchase) = &purchase else { return Ok(()) };
         let [before, after] = [booked, right].map(|units| units.unsigned_abs() / contents.size());
         let goods = [(batch.product.clone(), u32::try_from(before.abs_diff(after)).unwrap_or(u32::MAX))];
@@ -102,7 +115,7 @@ fn book(
     let time_ms = Moment::time_of(journal.tx, journal.booking.member, entry)?;
     let details = details(entry, &reason);
     journal.correct_quantity(entry.kind, (batch, site), (root, time_ms), (booked - right, right > 0), details)?;
-    journal.forget_returned(root)?;
+    let returned_ms = journal.limit_returned(root, right.unsigned_abs())?;
     let is_counted = journal.count_after(batch, site, root)?.is_some();
     // Staff may enter it again as happening now, although that count has seen it.
     if right == 0 && is_counted {
@@ -112,7 +125,11 @@ fn book(
     let restored =
         if is_counted { after.min((booked - right).max(0).unsigned_abs()) } else { after.saturating_sub(before) };
     if restored > 0 {
-        let hold = StoredHold { note: Some(reason), ..journal.new_hold(HoldReason::Inspection)? };
+        let hold = StoredHold {
+            note: Some(reason),
+            time_ms: returned_ms.unwrap_or(journal.now.0),
+            ..journal.new_hold(HoldReason::Inspection)?
+        };
         journal.hold(batch, site, restored, hold)?;
         journal.reopen_mixes(batch, site, time_ms)?;
     }

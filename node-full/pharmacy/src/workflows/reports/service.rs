@@ -25,8 +25,7 @@ use medproof_records::{ReportId, ReportStore, ReportText};
 pub fn submit(node: &Node, report: NewReport, now: UnixMillis) -> std::result::Result<ReportReceipt, Problem> {
     let with_photo = report.with_photo;
     let (report, text) = report.split();
-    validate("note", text.note.as_deref(), MAX_NOTE_CHARS, &['\t', '\n', '\r'])?;
-    validate("place", text.place.as_deref(), MAX_PLACE_CHARS, &[])?;
+    validate_text(&text)?;
     let has_private_parts = with_photo || text.note.is_some() || text.place.is_some();
     let id = submissions::report(node, report, has_private_parts, now)?;
     if !has_private_parts {
@@ -73,6 +72,11 @@ pub fn erase(node: &Node, audit: &AuditLog, caller: &Caller, id: &str, now: Unix
     }
     let alert = Alert::load(&node.view(), id)?;
     if alert.is_some_and(|alert| alert.cause == "report") { Ok(()) } else { Err(not_found()) }
+}
+
+pub(super) fn validate_text(text: &ReportText) -> Result {
+    validate("note", text.note.as_deref(), MAX_NOTE_CHARS, &['\t', '\n', '\r'])?;
+    validate("place", text.place.as_deref(), MAX_PLACE_CHARS, &[])
 }
 
 fn validate(name: &'static str, text: Option<&str>, max_chars: usize, allowed_controls: &[char]) -> Result {

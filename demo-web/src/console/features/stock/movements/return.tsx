@@ -64,7 +64,6 @@ export function ReturnForm({ initialReason, ...context }: MovementContext & { in
       kind="return"
       fields={({ hasCounted, hasPacks }) => (
         <>
-          {" "}
           <Loaded query={members}>
             {(all) => <Fields hasCounted={hasCounted} members={all} initialReason={initialReason} />}
           </Loaded>

@@ -35,6 +35,7 @@ use medproof_platform::{
         names::{parameter, state_name},
         problem::Problem,
     },
+    submit::role::may_record,
     submit::{Submitter, call::MemberRequest, role},
 };
 use medproof_rules::{
@@ -133,7 +134,7 @@ pub async fn change(
     let is_own_only = recorder.is_some_and(|recorder| recorder != member)
         && fields.new_issuer.is_none()
         && !node.roles(member)?.contains(&Role::Regulator)
-        && node.roles(member)?.contains(&Role::Hospital);
+        && may_record(node, member)?;
     let (product, info) = (fields.product.clone(), fields.info.clone());
     let earlier = own::info(&LedgerIndex::new(&node.view()), member, &product)?.unwrap_or_default();
     let result = if is_own_only {

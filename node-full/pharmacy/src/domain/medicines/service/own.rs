@@ -232,8 +232,8 @@ fn own_expiry(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode, 
             continue;
         }
         let is_shortened = own < *ledger_date.get_or_insert(fields.previous);
-        let is_other_hospital = event.head().member != member && event.head().role.0 == Role::Hospital as u8;
-        result = if is_other_hospital && batch_recorder(index, product, &leaf.lot)?.is_some() {
+        let is_other_recorder = event.head().member != member && event.head().role.0 >= Role::Wholesaler as u8;
+        result = if is_other_recorder && batch_recorder(index, product, &leaf.lot)?.is_some() {
             OwnExpiry::Kept(own)
         } else if is_shortened && event.head().member != member {
             OwnExpiry::Stated(own)

@@ -1,6 +1,9 @@
 //! The journal and the balances of stock without serials.
 
-use crate::domain::medicines::types::quantity::{PackContents, Quantity};
+use crate::domain::{
+    medicines::types::quantity::{PackContents, Quantity},
+    trade::service::orders::statement::SaleReference,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -72,7 +75,7 @@ pub enum EntryKind {
     PatientReturn,
     /// Destroyed, broken or lost.
     WriteOff,
-    /// Returned to the supplier.
+    /// Returned to the supplier. With an `order` of `sale:ID` or `return:ID`, shipped to a customer or taken back.
     SupplierReturn,
     /// A correction of the books.
     Adjustment,
@@ -116,6 +119,16 @@ impl JournalEntry {
     pub(crate) fn is_removal(&self) -> bool {
         matches!(self.kind, EntryKind::WriteOff | EntryKind::SupplierReturn)
             && self.units.map_or(self.change, |it| it.change) < 0
+    }
+
+    /// Returns the sale that the entry ships or takes back.
+    pub fn sale(&self) -> Option<SaleReference> {
+        SaleReference::parse(self.details.order.as_deref().filter(|_| self.kind == EntryKind::SupplierReturn)?)
+    }
+
+    /// Returns the name of its kind, or `shipment` or `customer-return` for a sale.
+    pub fn kind_name(&self) -> &'static str {
+        self.sale().map_or(self.kind.name(), |it| if it.is_return { "customer-return" } else { "shipment" })
     }
 
     /// Returns true if the entry changes the quantity of an earlier receipt.
@@ -221,6 +234,24 @@ pub struct StockDeliveryRequest<L = CountedLine> {
     /// The reason for a return. A receipt has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+}
+
+/// A request to ship whole packs by count under a member's order, or to take them back.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct StockSaleRequest {
+    /// The order's number or ID.
+    pub order: String,
+    /// The batches and their quantities.
+    pub lines: Vec<CountedLine>,
+    /// A ward's name or a site number. Defaults to the store.
+    pub location: Option<String>,
+    /// The reason for a return, or for shipping goods that do not fit the order.
+    pub reason: Option<String>,
+    /// Whether to take back more than the customer has booked as returned.
+    #[serde(default)]
+    pub confirmed: bool,
 }
 
 /// A request to move stock between two locations.

@@ -119,6 +119,9 @@ fn admit(node: &Node, tx: &Transaction<'_>, queue: QueueId) -> Result {
     for key in QUEUE.under(tx, &queue).limit(room).keys().collect::<Result<Vec<_>>>()? {
         let alert = alert(node, &LedgerIndex::new(&view), queue.0, key.1)?;
         alert.save(tx)?;
+        if is_regulator(&LedgerIndex::new(&view), queue.0)? {
+            CONTENTS_DUE.insert(tx, &(key.1, alert.id.clone()), &queue.0)?;
+        }
         OPEN.insert(tx, &(queue, alert.id), &())?;
         QUEUE.remove(tx, &key)?;
     }
@@ -154,7 +157,7 @@ fn alert(node: &Node, index: &LedgerIndex<'_>, recipient: MemberId, position: Le
     Ok(Alert::new(CAUSE, Code::NodeSuspectPack.as_str(), node.clock().now(), details)?.for_member(recipient))
 }
 
-fn read(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<(MemberId, Suspicion)> {
+pub(crate) fn read(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<(MemberId, Suspicion)> {
     let event = index.event(position)?.ok_or_else(damaged)?;
     match EventBody::decode(event.head().kind, event.body()) {
         Ok(EventBody { act: Act::Suspicion(report), .. }) => Ok((event.head().member, report)),
@@ -176,7 +179,7 @@ fn holder(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<MemberId>> {
     Ok(Some(index.pack_whereabouts(&path, &leaf)?.member))
 }
 
-fn is_regulator(index: &LedgerIndex<'_>, member: MemberId) -> Result<bool> {
+pub(crate) fn is_regulator(index: &LedgerIndex<'_>, member: MemberId) -> Result<bool> {
     let leaf = index.leaf(&index.paths().member(member))?;
     Ok(matches!(leaf, Some(Leaf::Member(leaf)) if Role::of_bits(leaf.roles).contains(&Role::Regulator)))
 }
@@ -201,6 +204,9 @@ const QUEUE: Table<(QueueId, LeafIndex), ()> = Table::new("suspect-queue");
 
 /// Whether each member was a regulator when it last inherited reports, and the position after the newest takeover.
 const INHERITED: Table<MemberId, (bool, u64)> = Table::new("suspect-inherited");
+
+/// The regulators' alerts that lack the reporter's details, by the report's log index and the alert's ID.
+pub(crate) const CONTENTS_DUE: Table<(LeafIndex, String), MemberId> = Table::new("suspect-contents-due");
 
 /// The IDs of the open alerts.
 const OPEN: Table<(QueueId, String), ()> = Table::new("suspect-open");

@@ -7,7 +7,7 @@
 
 mod detect;
 mod follow_up;
-mod incoming;
+pub(crate) mod incoming;
 mod raise;
 
 use self::follow_up::{FollowUp, Step};
@@ -24,7 +24,7 @@ use medproof_basics::{
     alert::{Alert, AlertOutcomeKind},
     caller::Caller,
     code::Code,
-    db::Transaction,
+    db::{Table, Transaction},
     error::Result,
     identifiers::parse_product,
 };
@@ -175,6 +175,9 @@ fn store_report(node: &Node, caller: &Caller, new: &NewSuspicion) -> std::result
 /// Stores what follows from an alert's new outcome.
 pub(crate) fn note_outcome(node: &Node, tx: &Transaction<'_>, member: MemberId, alert: &Alert) -> Result {
     steps(node, member, alert)?.iter().try_for_each(|step| step.queue(tx, &alert.id))?;
+    for (pack, _) in packs_of(node, alert)?.into_iter().filter(|_| alert.cause != incoming::CAUSE) {
+        CONFIRMED.set(tx, &(member, pack, alert.id.clone()), is_confirmed(alert).then_some(&()))?;
+    }
     if raise::is_open(alert) {
         return Ok(());
     }
@@ -301,6 +304,9 @@ fn pack_id(product: &str, serial: &str) -> Option<PackId> {
 fn suspect_pack(pack: &PackId, reason: SuspectReason) -> SuspectPack {
     SuspectPack { product: product_text(&pack.product), serial: pack.serial.as_str().to_owned(), reason }
 }
+
+/// The IDs of the alerts about each pack that a member has confirmed.
+pub(crate) const CONFIRMED: Table<(MemberId, PackId, String), ()> = Table::new("suspect-confirmed");
 
 const MAX_SIGNS: usize = 8;
 

@@ -107,7 +107,9 @@ fn update_unsent(tx: &Transaction<'_>, position: LeafIndex, event: &Event, step:
     let mut order = UNSENT.require(tx, &(seller, ordered_at))?;
     let is_party = [seller.0, order.buyer].contains(&head.member.0);
     let is_cancellation = is_party && order.steps.first().is_some_and(|id| step.trade == cancellation_id(TradeId(*id)));
-    let is_sent = is_cancellation || (head.kind == number::DESPATCH_ADVICE && head.member == seller);
+    let is_sent = is_cancellation
+        || (is_party && is_statement(step.trade))
+        || (head.kind == number::DESPATCH_ADVICE && head.member == seller);
     order.steps.push(step.trade.0);
     UNSENT.set(tx, &(seller, ordered_at), (!is_sent).then_some(&order))
 }
@@ -126,6 +128,19 @@ pub fn read(event: &Event) -> Option<(TradeStep, Vec<Digest>)> {
     };
     Some((fields, body.documents))
 }
+
+/// Derives the ID of a step that has a party's statement of counted goods.
+pub(super) fn statement_id(request: &Digest) -> TradeId {
+    let mut id = request.0;
+    id.iter_mut().zip(STATEMENT_PREFIX).for_each(|(byte, fixed)| *byte = *fixed);
+    TradeId(id)
+}
+
+pub(super) fn is_statement(step: TradeId) -> bool {
+    step.0.starts_with(STATEMENT_PREFIX)
+}
+
+const STATEMENT_PREFIX: &[u8] = b"counted1";
 
 /// The event kinds of trade steps.
 pub(super) const KINDS: [EventKind; 6] =

@@ -39,7 +39,7 @@ pub struct Supplier {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewOrderLine {
-    /// The product's code. It must be on the ledger if the supplier is a member.
+    /// The product's code. If it is not on the ledger, an order to a member needs `name`.
     pub product: String,
     /// The product's name, for a product that is not on the ledger yet.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -240,4 +240,44 @@ pub struct CheckedDelivery {
     /// The comparison of the scans with the order, if the despatch advice follows one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub order: Option<OrderComparison>,
+}
+
+/// The counted shipments and the returns of one or several orders.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ShippedBatches {
+    /// The batches.
+    pub batches: Vec<ShippedBatch>,
+    /// True if the other party has newer figures that have not reached this node.
+    pub is_outdated: bool,
+    /// For one order: true if the other party cannot know this member's newest figures yet.
+    pub is_unsent: bool,
+}
+
+/// The packs of one batch under one order.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ShippedBatch {
+    /// The order's ID.
+    pub order: String,
+    /// The order's number.
+    pub number: String,
+    /// The buyer's member ID.
+    pub buyer: u32,
+    /// The seller's member ID.
+    pub seller: u32,
+    /// The product's code, as ordered.
+    pub product: String,
+    /// The batch number.
+    pub lot: String,
+    /// Whether the line lists returned packs with serials, which the seller scans at goods-in.
+    pub has_serials: bool,
+    /// The packs that the seller has shipped by count.
+    pub shipped: u64,
+    /// The part of them that the buyer has not received.
+    pub in_transit: u64,
+    /// The packs that the buyer has sent back, and that the seller has not received.
+    pub returning: u64,
+    /// The packs that the seller has taken back.
+    pub taken_back: u64,
 }

@@ -25,7 +25,7 @@ pub(super) fn read(viewer: &Viewer<'_>, product: &ProductCode, lot: Option<&Lot>
         // The name of a hospital that recorded goods would reveal what it stocks.
         let is_recorded = index.is_recorded(&index.paths().product(product))?;
         let is_report = matches!(act, Act::LotReport(_) | Act::LotReportWithdraw(_));
-        let is_public = !is_report && (!is_recorded || entry.role != Role::Hospital as u8);
+        let is_public = !is_report && (!is_recorded || entry.role < Role::Wholesaler as u8);
         if is_public
             || sender == viewer.member()
             || (sees_all && (!is_report || role::is_regulator(viewer.submitter.node, viewer.call.caller)?))

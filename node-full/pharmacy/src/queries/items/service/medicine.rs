@@ -13,6 +13,7 @@ use medproof_core::identity::ProductCode;
 use medproof_platform::{
     api::{names::product_text, problem::Problem},
     permission::{CHANGE_PRODUCT, GIVE_UP_PRODUCT, LINK_CODES, REGULATE, TAKE_OVER_PRODUCT},
+    submit::role::may_record,
 };
 use medproof_rules::{
     Rule,
@@ -27,9 +28,9 @@ pub fn details(viewer: &Viewer<'_>, code: &ProductCode) -> Result<MedicineOvervi
     let (random_serials, mut actions) = (leaf.random_serials, Vec::new());
     let change = ProductChange { product: product.clone(), info: info.clone(), random_serials, new_issuer: None };
     let (node, member) = (viewer.submitter.node, viewer.member());
-    let is_hospital = node.roles(member)?.contains(&Role::Hospital);
+    let is_recorder = may_record(node, member)?;
     let is_recorded = own::product_recorder(&index, &product)?.is_some();
-    if viewer.has(CHANGE_PRODUCT) && ((is_recorded && is_hospital) || viewer.accepts(Act::ProductChange(change))?) {
+    if viewer.has(CHANGE_PRODUCT) && ((is_recorded && is_recorder) || viewer.accepts(Act::ProductChange(change))?) {
         actions.push(GoodsAction::Change);
     }
     let take_over = Act::ProductTakeOver(ProductRecord { product: product.clone(), info });

@@ -132,7 +132,7 @@ fn begin(
     let stays_counted = stays_counted(handout, pack, named)?;
     let stock = batch.stock(&view, &index, member, site)?;
     let key = (member, pack.clone());
-    let given = returned_boxes::with_patients(&view, &key, stock.contents, &call.id)?;
+    let given = returned_boxes::used_up(&view, &key, stock.contents, &call.id)?;
     let loose = loose_units(handout, stock.contents, given)?;
     // Check the patient before the books change.
     let units = loose.unwrap_or_else(|| stock.contents.size());

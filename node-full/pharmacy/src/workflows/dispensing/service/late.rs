@@ -6,6 +6,7 @@ use crate::{
         medicines::service::{changes, links},
         pack_history::HistoryReader,
         restrictions::{
+            handed_over::WRITE_OFFS_DUE,
             letters::{store, types::LetterStatus},
             spoiled, stock_holds,
             usability::{Purpose, Usability},
@@ -17,7 +18,7 @@ use crate::{
                     corrections::Moment,
                     dispensing::{Dispensing, dispense_from_pack},
                     journal::{self, BATCH_ENTRIES},
-                    location, returned_boxes, writer,
+                    location, returned_boxes, surplus, writer,
                 },
                 types::EntryKind,
             },
@@ -80,15 +81,16 @@ impl Handout<'_> {
         LATE_REQUESTS.insert(tx, &key, late)
     }
 
-    /// Returns the warnings of a late entry that has been booked, and lets closed recalls see its patient.
-    pub(super) fn report_late(&self) -> Result<Vec<Warning>, Problem> {
-        if self.late.is_none() {
-            return Ok(Vec::new());
-        }
+    /// Returns the warnings of a late entry that has been booked, and lets closed recalls and earlier counts see it.
+    pub(super) fn report_late(&self, units: i64) -> Result<Vec<Warning>, Problem> {
+        let Some(late) = self.late else { return Ok(Vec::new()) };
         let member = self.call.caller.member;
         if let Some(dispensing) = Dispensing::find(&self.node.view(), member, &self.call.id)? {
             let (_, batch) = dispensing.entry_and_batch(self.node)?;
             self.node.db().write(member, |tx| changes::note(tx, member, &batch.product))?;
+        } else if let Ok(pack) = super::scanned_pack(&LedgerIndex::new(&self.node.view()), &self.request.code) {
+            self.node.db().write(member, |tx| changes::note(tx, member, &pack.product))?;
+            surplus::explain_loss(self.node, counted::booking(&self.call), &pack, (late, units))?;
         }
         Ok(FINDINGS.get(&self.node.view(), &(member, self.call.id))?.unwrap_or_default())
     }
@@ -189,6 +191,10 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
         let units =
             u16::try_from(units).ok().filter(|_| fits(given)).ok_or_else(|| Problem::new(Rule::QuantityOver))?;
         returned_boxes::reserve(journal.tx, *member, pack, call.id)?;
+        let rest = u16::try_from(available.saturating_sub(given + goods.units))
+            .ok()
+            .filter(|_| is_blocked && booked.is_on_hand());
+        WRITE_OFFS_DUE.set(journal.tx, &(*member, pack.clone(), call.id), rest.as_ref())?;
         dispense_from_pack(journal, (&batch, site), units, late)
     })?;
     let dispensing = Dispensing::read(&node.view(), *member, &call.id)?;
@@ -198,7 +204,7 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
     Ok(Some(done))
 }
 
-fn written_off_since(index: &LedgerIndex<'_>, pack: &PackId, time_ms: u64) -> Result<u64, NodeError> {
+pub(super) fn written_off_since(index: &LedgerIndex<'_>, pack: &PackId, time_ms: u64) -> Result<u64, NodeError> {
     let mut units = 0;
     for (at, step) in index.custody(&index.paths().pack(pack))? {
         if step.entry().kind == number::WRITE_OFF_PARTLY

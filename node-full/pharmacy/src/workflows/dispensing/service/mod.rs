@@ -14,6 +14,7 @@ pub mod counted;
 pub mod counted_box;
 pub mod counted_correction;
 mod late;
+mod late_pack;
 pub mod lost;
 mod record;
 pub mod reported;
@@ -185,7 +186,7 @@ pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
         None => hand_out(submitter, &handout, params).await?,
     };
     done.warnings.extend(warnings.into_iter().chain(handover::outage_warning(node)));
-    done.warnings.extend(handout.report_late()?);
+    done.warnings.extend(handout.report_late(done.quantity.value)?);
     // The dispensing is booked, so a failure to find its warnings must not fail the request.
     if records.is_deceased(call.caller.member, patient).unwrap_or(false) {
         done.warnings.push(Warning::DeceasedPatient);
@@ -209,6 +210,9 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
         return Ok(done);
     }
     let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
+    if let Some(done) = late_pack::dispense(handout, &pack).await? {
+        return Ok(done);
+    }
     if let Some(done) = late::dispense_off_ledger(handout, &pack)? {
         return Ok(done);
     }

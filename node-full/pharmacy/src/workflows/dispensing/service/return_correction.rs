@@ -74,7 +74,7 @@ impl ReturnCorrection<'_> {
             return Err(undone());
         }
         let (_, batch) = dispensing.entry_and_batch(node)?;
-        let pack = returned_boxes::box_of(journal.tx, member, &Digest(dispensing.id))?;
+        let pack = returned_boxes::scanned_box(journal.tx, member, &Digest(dispensing.id))?;
         let change = self.append(journal, &batch, pack.as_ref())?;
         dispensing.add_returned(change, journal.stock(&batch, SiteId(self.entry.site))?.contents)?;
         dispensing.returned_by = Some(journal.booking.request.0);

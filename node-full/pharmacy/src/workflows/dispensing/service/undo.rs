@@ -4,7 +4,7 @@
 //! needs a `DispenseReturn` event, which requires rules version 3. On older chains such a request is rejected, because
 //! an undo would change the pack's quantity by the wrong amount.
 
-use super::{completed, counted, scanned_pack, sync, witnessed};
+use super::{completed, counted, late_pack, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         action::ActionParams,
@@ -91,6 +91,7 @@ pub async fn undo(
     let call = actor::ensure_request_id(call)?;
     reversal.send(submitter, call).await?;
     block_in_place(|| sync::explain_surplus(submitter.node, call.caller.member, &call.id, &reversal.pack))?;
+    late_pack::restore_missing(submitter, call.caller.member, &reversal.pack).await?;
     holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     let done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;
@@ -108,7 +109,7 @@ pub async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
 ) -> Result<(EventKind, ActionResult), Problem> {
     let (call, params) = (actor::ensure_request_id(action_request.call)?, action_request.params);
     let single = if let [item] = items.as_slice() { Some(item.clone()) } else { None };
-    let codes = items.iter().map(|item| item.code.clone()).collect();
+    let codes: Vec<_> = items.iter().map(|item| item.code.clone()).collect();
     let mut done = packs::act(submitter, ActionRequest { call, ..action_request }, items).await?;
     let needs_return = done.left_out.iter().flatten().any(|problem| problem.known() == Some(Code::NodeUndoSingle));
     if let Some(item) = single.filter(|_| needs_return) {
@@ -120,6 +121,10 @@ pub async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
         };
     }
     let Some(SubmitStatus::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
+    for code in &codes {
+        let Ok(pack) = scanned_pack(&LedgerIndex::new(&submitter.node.view()), code) else { continue };
+        late_pack::restore_missing(submitter, call.caller.member, &pack).await?;
+    }
     holds::quarantine_spoiled(submitter, call, codes).await;
     if let Err(error) = block_in_place(|| sync::apply(submitter.node, records, &[receipt.index])) {
         // Updating the records failed, but the undo is already on the ledger. Only log the error, because the

@@ -12,7 +12,7 @@ use crate::{
     },
     workflows::goods_in::types::{DeliveryLine, MedicineDetails, ReceiptAction},
 };
-use medproof_basics::{clock::format_day, code::Code, role::Role};
+use medproof_basics::{clock::format_day, code::Code};
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
     info::ProductInfo,
@@ -23,6 +23,7 @@ use medproof_platform::api::{
     problem::Problem,
     warning::Warning,
 };
+use medproof_platform::submit::role::may_record;
 use medproof_rules::Rule;
 use serde_json::json;
 use std::num::NonZeroU16;
@@ -215,9 +216,7 @@ impl Planner<'_> {
     ) -> Result<(), Problem> {
         let batch = (product.clone(), lot.clone());
         let leaf = self.index.lot(product, lot)?;
-        if (leaf.is_none() || action == ReceiptAction::Record)
-            && !self.node.roles(self.member)?.contains(&Role::Hospital)
-        {
+        if (leaf.is_none() || action == ReceiptAction::Record) && !may_record(self.node, self.member)? {
             return Err(Problem::new(Code::AccessMemberRole)
                 .because("invalid.hospitals-record")
                 .advise("advice.count-instead"));

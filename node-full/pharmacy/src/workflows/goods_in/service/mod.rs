@@ -25,6 +25,7 @@ mod recalls;
 mod receipt_lines;
 pub mod receipts;
 mod record;
+mod shipments;
 mod throttle;
 
 use crate::{
@@ -108,6 +109,7 @@ pub(crate) fn outcomes(
 fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery, source: Source) -> Result<Plan, Problem> {
     let (mut plan, _) = checked_plan(node, member, delivery, source)?;
     let view = node.view();
+    shipments::compare(node, member, (delivery, source), &mut plan)?;
     refuse_repeats(node, &view, member, delivery, &mut plan);
     let purchase = find_purchase(node, member, delivery)?;
     compare_with_order(&view, purchase.as_ref(), delivery, &Digest::ZERO, &mut plan)?;
@@ -208,6 +210,10 @@ fn inspect(
 ) -> Result<(Plan, bulk::Delivery), Problem> {
     let member = call.caller.member;
     let (mut plan, papers) = checked_plan(node, member, delivery, source)?;
+    // A repeated request finds its own goods no longer in transit.
+    if bulk::received_under(node, member, &call.id)?.is_empty() {
+        shipments::compare(node, member, (delivery, source), &mut plan)?;
+    }
     raise_alerts(node, call, &plan)?;
     suspects::service::set_aside_at_goods_in(node, call.caller, &delivery.refused)?;
     audit::note_set_aside(delivery.refused.len());

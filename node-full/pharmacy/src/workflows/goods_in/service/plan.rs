@@ -7,7 +7,7 @@ use super::{
     own_facts::OwnFacts,
     recalls::RecallCache,
 };
-use crate::domain::stock::counted::service::batch::Batch;
+use crate::domain::{stock::counted::service::batch::Batch, trade::service::returns};
 use crate::{
     domain::{
         medicines::service::MAX_TEXT_BYTES,
@@ -429,6 +429,7 @@ impl Planner<'_> {
             above = self.index.packed_in(&path)?;
         }
         self.is_returned = history::is_returned(&self.index, path, LeafIndex(u64::MAX))?;
+        self.is_blocked = status == StockStatus::InTransit && returns::is_faulty(&self.index, path)?;
         Ok(if status == StockStatus::InTransit { ReceiptAction::Receive } else { ReceiptAction::InStock })
     }
 

@@ -15,7 +15,9 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 #[derive(Debug, Default)]
 pub(crate) struct Importer {
     chosen: Option<GoodsOrigin>,
+    /// Whether it is a hospital, or a pharmacy that cannot register goods.
     is_hospital: bool,
+    may_record: bool,
     is_manufacturer: bool,
     names: Vec<String>,
     /// Whether the list is opening stock.
@@ -30,7 +32,8 @@ impl Importer {
         Ok(Self {
             chosen,
             is_opening: false,
-            is_hospital: roles.contains(&Role::Hospital),
+            is_hospital: roles.contains(&Role::Hospital) || roles == [Role::Pharmacy],
+            may_record: medproof_platform::submit::role::may_record(node, member)?,
             is_manufacturer: roles.contains(&Role::Manufacturer),
             names: names.filter(|name| !name.is_empty()).collect(),
         })
@@ -44,7 +47,7 @@ impl Importer {
         info: Option<&ProductInfo>,
     ) -> Result<bool> {
         if index.product(code)?.is_some() {
-            return Ok(self.is_hospital && own::product_recorder(index, code)?.is_some());
+            return Ok(self.may_record && own::product_recorder(index, code)?.is_some());
         }
         let holder = info.map_or("", |info| &info.holder);
         Ok(match self.chosen {
@@ -66,6 +69,6 @@ impl Importer {
 
     /// Returns true if the member could have either kind of goods, and has not said which.
     pub(super) const fn is_undecided(&self) -> bool {
-        self.is_hospital && self.chosen.is_none()
+        self.may_record && self.chosen.is_none()
     }
 }

@@ -10,6 +10,7 @@ pub mod notes;
 mod order;
 mod packed;
 mod refusals;
+pub mod returned;
 pub(crate) mod undoable;
 pub(crate) mod units;
 pub mod verdicts;
@@ -30,6 +31,7 @@ use medproof_basics::{
 use medproof_core::{
     event::{Event, EventKind},
     hash::Digest,
+    log::LeafIndex,
 };
 use medproof_ledger::{
     index::LedgerIndex,
@@ -38,9 +40,11 @@ use medproof_ledger::{
 };
 use medproof_platform::{
     api::{names::parameter, problem::Problem},
+    history, job,
     submit::{Submitter, actor, actor::RequestActor, call::MemberRequest, outbox::ItemLockGuard},
 };
 use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, EventPackRef, number};
+use returned::ReturnInspection;
 use std::time::Duration;
 use tokio::task::block_in_place;
 
@@ -97,7 +101,11 @@ pub async fn act<S: ActionParams<Error = Problem>>(
     if kind == number::QUARANTINE {
         action.keep_in_quarantine(&entries)?;
     }
+    let inspection = ReturnInspection(submitter);
+    let key = (kind == number::RECEIVE && action.has_returned_item(&entries)?).then_some((call.caller.member, call.id));
+    key.iter().try_for_each(|key| inspection.queue(key))?;
     let acted = action.act(&mut entries).await?;
+    job::run_each(submitter.node.db(), &inspection, Vec::from_iter(key)).await?;
     Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
 }
 
@@ -158,6 +166,22 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         Ok(acted)
     }
 
+    /// Returns true if a receipt that is not on the ledger yet has an item that came back from a customer.
+    fn has_returned_item(&self, entries: &[ParsedItem]) -> Result<bool, Problem> {
+        let view = self.submitter.node.view();
+        let index = LedgerIndex::new(&view);
+        for (item, _) in entries.iter().filter_map(|entry| entry.read.as_ref().ok()) {
+            let path = match item {
+                ItemReference::Pack(pack) => index.canonical_pack(pack)?.map(|pack| index.paths().pack(&pack)),
+                ItemReference::Unit(sscc) => index.unit(*sscc)?.map(|unit| index.paths().unit(unit)),
+            };
+            if path.map_or(Ok(false), |path| history::is_returned(&index, &path, LeafIndex(u64::MAX)))? {
+                return Ok(self.call.sent_before(self.submitter.node)?.is_none());
+            }
+        }
+        Ok(false)
+    }
+
     /// Keeps the scanned packs in quarantine after a recall notice. The ledger refuses a second quarantine, so it would
     /// not show the new reason.
     fn keep_in_quarantine(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
@@ -207,6 +231,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
             let mut body = EventBody::new(self.call.id, self.build(items.clone(), entries, &places)?);
             order_check.map_or(Ok(()), |check| check.complete(&mut body))?;
+            returned::state_hold(self.submitter.node, self.call.caller.member, &mut body.act)?;
             let order = in_body_order(&body);
             let sent = match self.lock_items(&order).await {
                 // Another request may have changed the packs' quantity or history while this one waited for the lock.

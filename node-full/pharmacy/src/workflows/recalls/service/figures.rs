@@ -14,6 +14,7 @@ use crate::{
             notices,
         },
         stock::counted::{service::totals::totals, types::EntryKind},
+        trade::service::orders::shipments,
     },
     workflows::{
         dispensing::service::lost,
@@ -95,7 +96,9 @@ impl Scope {
             ..HolderProgress::default()
         };
         if holder.is_affected() {
-            holder.collection = Some(collection::of_member(node, member, &self.batches, packs, with_counted)?);
+            let mut counts = collection::of_member(node, member, &self.batches, packs, with_counted)?;
+            counts.uncollected += holder.without_serials.map_or(0, |it| it.in_transit);
+            holder.collection = Some(counts);
         }
         Ok(holder)
     }
@@ -172,11 +175,12 @@ fn count_patients(
     Ok(PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient, unidentified })
 }
 
-fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> Result<RecallCounts> {
+fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> std::result::Result<RecallCounts, Problem> {
     let sums = totals(&node.view(), member, &scope.batches)?;
     let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
     Ok(RecallCounts {
         on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),
+        in_transit: shipments::between_parties(node, member, &scope.batches)?,
         returned: removed(&[EntryKind::SupplierReturn]).unwrap_or(0),
         destroyed: removed(&[EntryKind::WriteOff]).unwrap_or(0),
         dispensed: removed(&[EntryKind::Dispense, EntryKind::Undo, EntryKind::PatientReturn]).unwrap_or(0),

@@ -293,7 +293,12 @@ fn receivable(node: &Node, stock: LineStock, member: MemberId, line: &BookedLine
 }
 
 /// Refuses stock that must not go to a ward.
-fn require_issuable(node: &Node, journal: &JournalWriter<'_>, batch: &Batch, line: &BookedLine) -> Result<(), Problem> {
+pub(super) fn require_issuable(
+    node: &Node,
+    journal: &JournalWriter<'_>,
+    batch: &Batch,
+    line: &BookedLine,
+) -> Result<(), Problem> {
     batch.require_usable(node, journal.booking.member, Purpose::HandOut, line.expiry)?;
     let usability = Usability::new(node, journal.index, journal.booking.member);
     line.scanned_box.iter().try_for_each(|pack| usability.require_box(pack))?;
@@ -301,7 +306,7 @@ fn require_issuable(node: &Node, journal: &JournalWriter<'_>, batch: &Batch, lin
 }
 
 /// Turns the failed check of a late entry into an alert. The goods stay blocked.
-fn tolerate_late(
+pub(super) fn tolerate_late(
     journal: &JournalWriter<'_>,
     batch: &Batch,
     late: Option<&LateEntry>,
@@ -337,7 +342,7 @@ fn remove(
     })
 }
 
-fn append_lines(
+pub(super) fn append_lines(
     journal: &mut JournalWriter<'_>,
     lines: &[impl Line],
     mut book: impl FnMut(&mut JournalWriter<'_>, &Batch, &BookedLine) -> Result<(), Problem>,

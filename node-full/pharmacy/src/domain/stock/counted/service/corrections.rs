@@ -253,8 +253,12 @@ impl JournalWriter<'_> {
         original: u64,
     ) -> Result<Option<i64>, Problem> {
         let Some(key) = self.count_after(batch, site, original)? else { return Ok(None) };
-        let (count, old_size, _) = COUNTS.require(self.tx, &key)?;
-        Ok(Some(count.resized(old_size, self.stock(batch, site)?.contents.size()).difference))
+        self.difference_of((batch, site), &key).map(Some)
+    }
+
+    pub(super) fn difference_of(&self, (batch, site): (&Batch, SiteId), count: &CountKey) -> Result<i64, Problem> {
+        let (count, old_size, _) = COUNTS.require(self.tx, count)?;
+        Ok(count.resized(old_size, self.stock(batch, site)?.contents.size()).difference)
     }
 
     /// Takes the loss out of the first count after the entry `original`, and returns it. A loss below `expected` stays.

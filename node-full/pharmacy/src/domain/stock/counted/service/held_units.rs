@@ -141,7 +141,7 @@ impl JournalWriter<'_> {
         Ok(stock_holds::at_site(self.tx, &batch.key(self.booking.member), site, size)?)
     }
 
-    fn set_held(&self, batch: &Batch, site: SiteId, hold: StoredHold, units: u64) -> Result<(), Problem> {
+    pub(super) fn set_held(&self, batch: &Batch, site: SiteId, hold: StoredHold, units: u64) -> Result<(), Problem> {
         let member = self.booking.member;
         if units == 0 {
             return Ok(hold.release(self.tx, (member, &batch.product), (self.booking.staff, None), self.now)?);

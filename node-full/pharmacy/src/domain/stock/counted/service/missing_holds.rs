@@ -2,6 +2,8 @@
 //!
 //! Staff may have overlooked the units, or counted them at another location or under their true batch. Any surplus
 //! may have another cause, so the search lasts until they expire, unless their own line finds exactly their number.
+//!
+//! A late entry or a correction can take held units off the books too. Their hold returns with the units of another.
 
 use super::{batch::Batch, corrections::Correction, writer::JournalWriter};
 use crate::domain::{
@@ -17,6 +19,7 @@ use medproof_core::identity::{MemberId, ProductCode};
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 #[derive(Deserialize, Serialize)]
 struct MissingUnits {
@@ -24,19 +27,61 @@ struct MissingUnits {
     units: u64,
     /// The newest entry that has been searched for them.
     searched: u64,
+    /// Whether a past entry has taken them, and no count.
+    #[serde(default)]
+    is_displaced: bool,
 }
 
 impl MissingUnits {
-    fn is_from(&self, entry: &JournalEntry) -> bool {
-        self.hold.lot.as_ref() == Some(&entry.lot) && self.hold.part.is_some_and(|part| part.site == entry.site)
+    fn is_from(&self, batch: &Batch, site: SiteId) -> bool {
+        self.hold.lot.as_deref() == Some(batch.lot.as_str()) && self.hold.part.is_some_and(|part| part.site == site.0)
     }
 }
 
 impl JournalWriter<'_> {
     /// Notes that `units` under a hold are missing.
     pub(super) fn note_missing(&self, batch: &Batch, hold: StoredHold, units: u64) -> Result<(), Problem> {
-        let key = (self.booking.member, batch.product.clone(), self.last_number(), hold.id.clone());
-        Ok(MISSING.set(self.tx, &key, (units > 0).then_some(&MissingUnits { hold, units, searched: 0 }))?)
+        self.insert_missing(batch, &MissingUnits { hold, units, searched: 0, is_displaced: false })
+    }
+
+    /// Limits a line's holds to the `remaining` units of a past entry, and remembers what they lose.
+    pub(super) fn displace_holds(&self, batch: &Batch, site: SiteId, remaining: u64) -> Result<(), Problem> {
+        for (hold, held) in self.holds_at(batch, site)?.into_iter().filter(|(_, held)| *held > remaining) {
+            let searched = self.last_number();
+            self.insert_missing(batch, &MissingUnits { hold, units: held - remaining, searched, is_displaced: true })?;
+        }
+        self.limit_holds(batch, site, remaining)
+    }
+
+    /// Gives `added` units, which have been at a location since `since_ms`, the holds that would have covered them.
+    pub(super) fn restore_holds(&self, batch: &Batch, site: SiteId, added: u64, since_ms: u64) -> Result<(), Problem> {
+        let mut before: BTreeMap<_, _> =
+            self.holds_at(batch, site)?.into_iter().map(|(it, held)| (it.id, (held, added))).collect();
+        self.extend_holds(batch, site, added, since_ms)?;
+        for (key, it) in self.missing(&batch.product)? {
+            if !it.is_displaced || key.1 != batch.product || !it.is_from(batch, site) {
+                continue;
+            }
+            let (held, room) = before.entry(it.hold.id.clone()).or_insert((0, added));
+            let units = it.units.min(*room);
+            let is_extended = it.hold.covered_all && it.hold.time_ms >= since_ms;
+            *held += units;
+            *room -= units;
+            if units > 0 {
+                self.set_held(batch, site, it.hold.clone(), *held + if is_extended { *room } else { 0 })?;
+            }
+            MISSING.set(
+                self.tx,
+                &key,
+                (it.units > units).then_some(&MissingUnits { units: it.units - units, ..it }),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn insert_missing(&self, batch: &Batch, missing: &MissingUnits) -> Result<(), Problem> {
+        let key = (self.booking.member, batch.product.clone(), self.last_number(), missing.hold.id.clone());
+        Ok(MISSING.set(self.tx, &key, (missing.units > 0).then_some(missing))?)
     }
 
     /// Puts a medicine's recent surpluses on hold, as far as held units are missing.
@@ -50,11 +95,13 @@ impl JournalWriter<'_> {
             let stock = self.stock(&batch, site)?;
             let found = entry.units_at(stock.contents.size()).unsigned_abs();
             let present = self.holds_at(&batch, site)?;
-            for (_, it) in missing.iter_mut().filter(|(_, it)| it.searched < entry.number) {
+            let may_be =
+                |it: &MissingUnits| it.searched < entry.number && (!it.is_displaced || it.is_from(&batch, site));
+            for (_, it) in missing.iter_mut().filter(|(_, it)| may_be(it)) {
                 if !present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units) {
                     self.copy_hold((&batch, site), &it.hold, it.units.min(found))?;
                 }
-                if it.searched > 0 && found == it.units && it.is_from(&entry) {
+                if it.searched > 0 && found == it.units && it.is_from(&batch, site) {
                     it.units = 0;
                 }
             }

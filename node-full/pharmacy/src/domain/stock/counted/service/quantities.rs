@@ -38,7 +38,7 @@ impl JournalWriter<'_> {
         let added = self.correct((batch, site), correction, |journal| {
             // A move must name its hold, which goes with it.
             if kind != EntryKind::Move {
-                journal.limit_holds(batch, site, journal.stock(batch, site)?.units.saturating_add_signed(change))?;
+                journal.displace_holds(batch, site, journal.stock(batch, site)?.units.saturating_add_signed(change))?;
             }
             number = journal.append(kind, batch, site, change, details)?;
             for (units, details) in shortfalls {
@@ -47,7 +47,7 @@ impl JournalWriter<'_> {
             Ok(())
         })?;
         self.amend_move(batch, [site, other], (original, moved), reason.as_deref())?;
-        self.extend_holds(batch, site, (added - moved).max(0).unsigned_abs(), since_ms)?;
+        self.restore_holds(batch, site, (added - moved).max(0).unsigned_abs(), since_ms)?;
         if kind == EntryKind::Receipt && change < 0 {
             self.note_reduction(batch, number)?;
         }

@@ -14,9 +14,9 @@ use super::{
 };
 use crate::domain::{
     medicines::service::{links, own::BatchKey},
-    stock::counted::types::{EntryKind, JournalEntry},
+    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
-use medproof_basics::db::Table;
+use medproof_basics::{db::Table, keyring::from_hex};
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
@@ -94,7 +94,7 @@ impl JournalWriter<'_> {
         let available = units.min(signed(self.stock(late, site)?.free()));
         let mut lent = 0;
         for (units, details) in take_shortfalls(self, (short, site), number, available)? {
-            let key = (member, details.dispensing.clone().unwrap_or_default(), self.last_number());
+            let key = (member, dispensing_id(&details), self.last_number());
             LOANS.insert(self.tx, &key, &(late.key(member), number, units))?;
             self.shift([late, short], site, (&receipt, units), &reason)?;
             let reversal = self.append(EntryKind::Adjustment, short, site, -units, details)?;
@@ -112,7 +112,7 @@ impl JournalWriter<'_> {
         mut added: u64,
     ) -> Result<u64, Problem> {
         let member = self.booking.member;
-        let loans = LOANS.under(self.tx, &(member, dispensed.details.dispensing.clone().unwrap_or_default()));
+        let loans = LOANS.under(self.tx, &(member, dispensing_id(&dispensed.details)));
         for (key, ((_, product, lot), number, units)) in loans.collect::<Result<Vec<_>, _>>()? {
             LOANS.remove(self.tx, &key)?;
             let late = Batch::find(&self.index, &product, &lot)?;
@@ -189,6 +189,10 @@ impl JournalWriter<'_> {
     }
 }
 
+fn dispensing_id(details: &EntryDetails) -> [u8; 32] {
+    details.dispensing.as_deref().and_then(from_hex).unwrap_or_default()
+}
+
 /// Compares the suppliers, and the delivery notes or, if one is missing, the quantities.
 fn is_same_delivery(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
     if let [Some(one), Some(other)] = [reduction, receipt].map(|it| it.details.supplier.as_deref().map(fold))
@@ -206,6 +210,6 @@ fn is_same_delivery(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
 /// The entries that have reduced a receipt.
 const REDUCTIONS: Table<(MemberId, ProductCode, u64), ()> = Table::new("stock-receipt-reduction");
 /// The late receipt and the units that have covered a shortfall, by the dispensing's ID and the journal's length then.
-const LOANS: Table<(MemberId, String, u64), (BatchKey, u64, i64)> = Table::new("stock-loan");
+const LOANS: Table<(MemberId, [u8; 32], u64), (BatchKey, u64, i64)> = Table::new("stock-loan");
 /// Maximum time between a reduction and the receipt that replaces it.
 const MAX_GAP_MS: u64 = 7 * 86_400_000;

@@ -5,7 +5,7 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, scan,
+    location, return_orders, scan,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
@@ -61,7 +61,12 @@ pub fn return_as_of(
     let delivery = delivery(request).checked()?;
     let goods = ordered_goods(&lines)?;
     let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
+    let found =
+        if purchase.is_none() { return_orders::find(node, origin.member, &delivery, &lines)? } else { Vec::new() };
     let entries = writer::commit(node, origin, EntryKind::SupplierReturn, |journal| {
+        if found.iter().any(|it| !it.is_empty()) {
+            return return_orders::append(journal, (&delivery, request.reason.as_deref(), late), &lines, &found);
+        }
         booking::append_return(journal, &delivery, request.reason.as_deref(), &lines, late)?;
         purchase.as_ref().map_or(Ok(()), |purchase| {
             purchase.check_return(journal.tx, &goods)?;
@@ -69,7 +74,7 @@ pub fn return_as_of(
             purchase.book_return(journal.tx, &origin.request, &goods)
         })
     })?;
-    if purchase.is_some() {
+    if entries.iter().any(|it| it.details.order.is_some()) {
         node.local_changes().note(origin.member, LocalChange::Orders);
     }
     Ok(entries)
@@ -87,7 +92,7 @@ fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[Bo
     Ok(())
 }
 
-fn require_countersigner(node: &Node, origin: Booking<'_>, lines: &[BookedLine]) -> Result<(), Problem> {
+pub(super) fn require_countersigner(node: &Node, origin: Booking<'_>, lines: &[BookedLine]) -> Result<(), Problem> {
     let products = lines.iter().map(|line| &line.product);
     controlled::require_countersigner(&LedgerIndex::new(&node.view()), origin.member, products)
 }

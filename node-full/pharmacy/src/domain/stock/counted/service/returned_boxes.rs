@@ -71,15 +71,15 @@ pub(crate) fn dispensed(
     Ok(others.map(|given| u64::from(given.amount) * given.factor(contents)).sum())
 }
 
-/// Like [`dispensed`], without the units that have come back.
-pub(crate) fn with_patients(
+/// Like [`dispensed`], without the units that have come back and been released.
+pub(crate) fn used_up(
     rows: &impl Readable,
     key: &(MemberId, PackId),
     contents: PackContents,
     request: &Digest,
 ) -> Result<u64> {
-    let others = dispensings(rows, key)?.into_iter().filter(|it| it.id != request.0);
-    Ok(others.map(|given| u64::from(given.amount - given.returned) * given.factor(contents)).sum())
+    let released = RELEASED.get(rows, key)?.map_or(0, |(.., units)| units);
+    Ok(dispensed(rows, key, contents, Some(request))?.saturating_sub(released))
 }
 
 /// Lists the counted dispensings under a box's code, without mistakes.
@@ -99,6 +99,7 @@ pub(crate) fn reserve(tx: &Transaction<'_>, member: MemberId, pack: &PackId, req
 
 /// Like [`reserve`], for a box that is not on the ledger. The patient's record names only its batch, which has a proof.
 pub(crate) fn note_dispensing(tx: &Transaction<'_>, (member, pack): &(MemberId, PackId), request: Digest) -> Result {
+    SCANNED.insert(tx, &(*member, request), pack)?;
     DISPENSINGS.insert(tx, &(*member, pack.clone(), request), &())
 }
 
@@ -107,7 +108,13 @@ pub(crate) fn box_of(rows: &impl Readable, member: MemberId, dispensing: &Digest
     BOXES.get(rows, &(member, *dispensing))
 }
 
+/// Like [`box_of`], also for a box that is not on the ledger.
+pub(crate) fn scanned_box(rows: &impl Readable, member: MemberId, dispensing: &Digest) -> Result<Option<PackId>> {
+    Ok(SCANNED.get(rows, &(member, *dispensing))?.or(box_of(rows, member, dispensing)?))
+}
+
 /// The counted batch of each box, and all units that have been released in it.
 pub(super) const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
 const DISPENSINGS: Table<(MemberId, PackId, Digest), ()> = Table::new("returned-box-dispensing");
 const BOXES: Table<(MemberId, Digest), PackId> = Table::new("returned-box-request");
+const SCANNED: Table<(MemberId, Digest), PackId> = Table::new("scanned-box-request");

@@ -10,6 +10,7 @@ use super::{
     writer::JournalWriter,
 };
 use crate::domain::{
+    pack_history::has_loose_returns,
     restrictions::{
         mixed,
         stock_holds::{StoredHold, box_name},
@@ -37,15 +38,20 @@ impl JournalWriter<'_> {
         late: Option<&LateEntry>,
     ) -> Result<(), Problem> {
         self.append_as_of(late, EntryKind::PatientReturn, (batch, site), signed(units), details(id))?;
-        self.hold_returned((batch, site), pack, units)
+        self.hold_returned((batch, site), (pack, HoldReason::PatientReturn), units)
     }
 
-    fn hold_returned(&self, line: (&Batch, SiteId), pack: Option<&PackId>, units: u64) -> Result<(), Problem> {
-        let hold = StoredHold { returned_box: pack.map(box_name), ..self.new_hold(HoldReason::PatientReturn)? };
+    fn hold_returned(
+        &self,
+        line: (&Batch, SiteId),
+        (pack, reason): (Option<&PackId>, HoldReason),
+        units: u64,
+    ) -> Result<(), Problem> {
+        let hold = StoredHold { returned_box: pack.map(box_name), ..self.new_hold(reason)? };
         self.copy_hold(line, &hold, units).map(drop)
     }
 
-    /// Gives the return `entry` its `right` number of units, which are of `batch` by now. Returns the change.
+    /// Gives a patient's or customer's return its `right` number of units, which are of `batch` by now. Returns the change.
     pub(crate) fn correct_return(
         &mut self,
         (batch, pack): (&Batch, Option<&PackId>),
@@ -55,7 +61,8 @@ impl JournalWriter<'_> {
     ) -> Result<i64, Problem> {
         let member = self.booking.member;
         let root = Correction::root(self.tx, member, entry.number)?;
-        let (booked, returns) = self.return_entries(batch, root)?;
+        let (booked, returns) = self.return_entries(batch, (root, entry.kind))?;
+        let reason = if entry.sale().is_some() { HoldReason::Inspection } else { HoldReason::PatientReturn };
         if booked <= 0 || booked == right {
             return Err(invalid::value("entry", &entry.number.to_string(), "invalid.entry-reversal"));
         }
@@ -69,18 +76,29 @@ impl JournalWriter<'_> {
         if site.0 != entry.site && self.count_after(batch, site, root)?.is_some() {
             self.request_recount(batch, site)?;
         }
-        self.hold_returned((batch, site), pack, change.max(0).unsigned_abs()).map(|()| change)
+        let added = change.max(0).unsigned_abs();
+        match self.holds_at(batch, site)?.into_iter().find(|(hold, _)| is_of_return(hold, &returns)) {
+            Some((hold, held)) => {
+                self.set_held(batch, site, hold, (held + added).min(self.stock(batch, site)?.units))?
+            }
+            None => self.hold_returned((batch, site), (pack, reason), added)?,
+        }
+        Ok(change)
     }
 
     /// Sums the return `root` and its corrections in any batch, and lists their entries by time.
-    fn return_entries(&self, batch: &Batch, root: u64) -> Result<(i64, BTreeMap<u64, u64>), Problem> {
+    fn return_entries(
+        &self,
+        batch: &Batch,
+        (root, kind): (u64, EntryKind),
+    ) -> Result<(i64, BTreeMap<u64, u64>), Problem> {
         let member = self.booking.member;
         let since_ms = journal::entry(self.tx, member, root)?.time_ms;
         let mut units = 0;
         let mut returns = BTreeMap::new();
         for batch in self.counted_batches(&batch.product)? {
             for entry in self.booked_since(&batch, since_ms)? {
-                if entry.kind == EntryKind::PatientReturn && Correction::root(self.tx, member, entry.number)? == root {
+                if entry.kind == kind && Correction::root(self.tx, member, entry.number)? == root {
                     let size = self.stock(&batch, SiteId(entry.site))?.contents.size();
                     units += entry.units.map_or_else(|| entry.units_at(size), |it| it.change);
                     returns.insert(entry.time_ms, entry.number);
@@ -103,7 +121,7 @@ impl JournalWriter<'_> {
         if let Some((removal, _)) = steps.iter().rfind(|(it, _)| remaining < 0 && it.is_removal()) {
             return Err(invalid::value("entry", &removal.number.to_string(), "invalid.return-removed"));
         }
-        let is_its = |it: &StoredHold| it.reason == HoldReason::PatientReturn && returns.contains_key(&it.time_ms);
+        let is_its = |hold: &StoredHold| is_of_return(hold, returns);
         let mut holds = Vec::new();
         for site in batch.sites(self.tx, self.booking.member)? {
             let its = self.holds_at(batch, site)?.into_iter().filter(|(hold, _)| is_its(hold));
@@ -122,8 +140,16 @@ impl JournalWriter<'_> {
         }
         let unheld = booked - right - excess;
         self.forget_missing(&batch.product, unheld.unsigned_abs(), is_its)?;
-        if let Some(pack) = pack.filter(|_| unheld > 0) {
-            let key = (self.booking.member, pack.clone());
+        if let Some(key) = pack.filter(|_| holds.is_empty()).map(|pack| (self.booking.member, pack.clone()))
+            && let Some((.., released)) = returned_boxes::RELEASED.get(self.tx, &key)?
+        {
+            let contents = self.stock(batch, site)?.contents;
+            let given = returned_boxes::dispensed(self.tx, &key, contents, None)?;
+            // Unless the ledger has the box's first dispensing, that is among the counted ones.
+            let first = if has_loose_returns(self.tx, &key.1)? { 0 } else { contents.size() };
+            if given > first + released.saturating_add_signed(-unheld) {
+                return Err(invalid::value("entry", key.1.serial.as_str(), "invalid.return-dispensed"));
+            }
             returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), -unheld)?;
         }
         Ok(site)
@@ -136,14 +162,16 @@ impl JournalWriter<'_> {
             .try_for_each(|(hold, units)| STEPS.insert(self.tx, &(self.booking.member, hold.time_ms, number), units))?)
     }
 
-    /// Forgets the entry `root`, because it has been corrected.
-    pub(crate) fn forget_returned(&self, root: u64) -> Result<(), Problem> {
-        for key in STEPS.under(self.tx, &self.booking.member).keys().collect::<Result<Vec<_>, _>>()? {
+    /// Limits the returned units of the corrected entry `root` to `right`. Returns the time of their return, if it had any.
+    pub(crate) fn limit_returned(&self, root: u64, right: u64) -> Result<Option<u64>, Problem> {
+        let mut time_ms = None;
+        for (key, units) in STEPS.under(self.tx, &self.booking.member).collect::<Result<Vec<_>, _>>()? {
             if key.2 >= root && Correction::root(self.tx, key.0, key.2)? == root {
-                STEPS.remove(self.tx, &key)?;
+                STEPS.set(self.tx, &key, (right > 0).then_some(&units.min(right)))?;
+                time_ms = Some(key.1);
             }
         }
-        Ok(())
+        Ok(time_ms)
     }
 
     /// Gives the moves, write-offs and holds of the `returned` units of the entry `dispensed` to the right batch.
@@ -167,7 +195,7 @@ impl JournalWriter<'_> {
         }
         for site in wrong.sites(self.tx, self.booking.member)? {
             for (hold, units) in self.holds_at(wrong, site)? {
-                if hold.reason == HoldReason::PatientReturn && returns.contains_key(&hold.time_ms) {
+                if is_of_return(&hold, &returns) {
                     traced += signed(self.move_hold(batches, site, (hold, units))?);
                 }
             }
@@ -208,6 +236,11 @@ impl JournalWriter<'_> {
         }
         Ok(steps)
     }
+}
+
+/// Returns true for the hold of one of `returns`, also after a write-off of its units has been reversed.
+fn is_of_return(hold: &StoredHold, returns: &BTreeMap<u64, u64>) -> bool {
+    matches!(hold.reason, HoldReason::PatientReturn | HoldReason::Inspection) && returns.contains_key(&hold.time_ms)
 }
 
 /// The base units that an entry has taken from a return, by the return's time and the entry's number.

@@ -8,7 +8,7 @@ use super::{
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
-    restrictions::{mixed, spoiled, types::HoldReason},
+    restrictions::{handed_over::WRITE_OFFS_DUE, mixed, spoiled, types::HoldReason},
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
     stock::late::LateEntry,
 };
@@ -34,8 +34,8 @@ pub(crate) fn reverse(
         let site = site.unwrap_or_else(|| origin(node, writer, &entry));
         let contents = writer.stock(&batch, site)?.contents;
         let (units, invented) = dispensing.take_back(reversal, contents)?;
+        let pack = super::returned_boxes::scanned_box(writer.tx, booking.member, id)?;
         if matches!(reversal, Reversal::OnHold(_)) {
-            let pack = super::returned_boxes::box_of(writer.tx, booking.member, id)?;
             writer.append_patient_return((&batch, site), (id, pack.as_ref()), units, late)?;
             writer.reopen_mixes(&batch, site, Moment::time_of(writer.tx, booking.member, &entry)?)?;
         } else {
@@ -43,6 +43,9 @@ pub(crate) fn reverse(
             restocked.book(writer, (kind, false), details(id))?;
         }
         let is_mistake = matches!(reversal, Reversal::Mistake);
+        if let Some(pack) = pack.filter(|_| is_mistake) {
+            WRITE_OFFS_DUE.remove(writer.tx, &(booking.member, pack, *id))?;
+        }
         Dispensing { returned_by: Some(booking.request.0), is_mistake, ..dispensing }.save(writer.tx)
     })?;
     Dispensing::read(&node.view(), booking.member, id)
@@ -131,7 +134,7 @@ impl Restocked<'_> {
             book(writer)?;
         }
         let time_ms = Moment::time_of(writer.tx, writer.booking.member, original)?;
-        writer.extend_holds(batch, site, added, time_ms)?;
+        writer.restore_holds(batch, site, added, time_ms)?;
         if added > 0 {
             writer.reopen_mixes(batch, site, time_ms)?;
         }

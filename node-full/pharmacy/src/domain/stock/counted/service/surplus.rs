@@ -2,7 +2,7 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::{COUNT_EXPLAINED, Correction},
+    corrections::{COUNT_EXPLAINED, Correction, Moment},
     returned_boxes, scan,
     scanned_boxes::BOX_ENTRIES,
     writer::{self, Booking, JournalWriter},
@@ -11,6 +11,7 @@ use crate::domain::{
     medicines::service::own::{self, BatchKey},
     pack_history::{HistoryReader, LOOSE_RETURNS},
     stock::counted::types::{EntryDetails, EntryKind},
+    stock::late::LateEntry,
 };
 use medproof_basics::{
     db::{Readable, Table},
@@ -112,6 +113,34 @@ fn explain_box(journal: &mut JournalWriter<'_>, pack: &PackId, number: u64) -> R
         journal.request_recount(&batch, site)?;
     }
     journal.correct((&batch, site), Correction { original, change, is_amendment: true }, |_| Ok(())).map(drop)
+}
+
+/// Takes a count's loss back, if it was the `units` of a late entry from a box that has since left its line as a full one.
+pub(crate) fn explain_loss(
+    node: &Node,
+    booking: Booking<'_>,
+    pack: &PackId,
+    (late, units): (&LateEntry, i64),
+) -> Result<(), Problem> {
+    let Some(number) = BOX_ENTRIES.get(&node.view(), &(booking.member, pack.clone()))? else { return Ok(()) };
+    let booked = writer::commit(node, booking, EntryKind::Adjustment, |journal| {
+        let entry = super::journal::entry(journal.tx, booking.member, number)?;
+        let batch = Batch::find(&journal.index, &names::product(&entry.product)?, &names::lot(&entry.lot)?)?;
+        let line @ (_, site) = (&batch, SiteId(entry.site));
+        let left_at = Correction::root(journal.tx, booking.member, number)?;
+        let count = Moment::late(late).next_count(journal.tx, &(batch.key(booking.member), site))?;
+        let Some(count) = count.filter(|it| it.2 < left_at) else { return Ok(()) };
+        journal.request_recount(&batch, site)?;
+        let change = journal.difference_of(line, &count)?.clamp(-units, 0);
+        if change == 0 {
+            return Ok(());
+        }
+        journal.book_late(late, |journal, original| {
+            journal.correct(line, Correction { original, change, is_amendment: true }, |_| Ok(()))?;
+            journal.restore_holds(&batch, site, change.unsigned_abs(), late.time_ms)
+        })
+    });
+    booked.map(drop)
 }
 
 /// Sums the units in boxes that had left a line at an open count, and whose dispensing has been undone since.

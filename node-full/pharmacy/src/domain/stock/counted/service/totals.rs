@@ -16,7 +16,8 @@ pub(crate) fn totals(
     for (product, lots) in batches {
         for entry in lots.iter().flat_map(|lot| of_batch(rows, (member, product.clone(), lot.clone()))) {
             let entry = entry?;
-            *sums.entry(entry.kind).or_default() += entry.change;
+            // Sold goods are in the buyer's figures.
+            *sums.entry(if entry.sale().is_some() { EntryKind::Move } else { entry.kind }).or_default() += entry.change;
         }
     }
     Ok(sums)

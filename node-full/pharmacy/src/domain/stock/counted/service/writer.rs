@@ -8,6 +8,7 @@ use super::{
 use crate::domain::{
     medicines::service::{links, own},
     stock::counted::types::{EntryDetails, EntryKind, EntryUnits, JournalEntry},
+    trade::service::orders::statement,
 };
 use medproof_basics::{
     code::Code,
@@ -191,6 +192,11 @@ impl JournalWriter<'_> {
         if kind == EntryKind::Receipt {
             RECEIVED.insert(self.tx, &batch.key(member), &())?;
         }
+        let is_trade = matches!(kind, EntryKind::Receipt | EntryKind::SupplierReturn) && entry.details.serial.is_none();
+        if let Some(order) = entry.details.order.as_deref().filter(|_| is_trade) {
+            let packs = change / signed(after.contents.size());
+            statement::note_entry(self.tx, batch.key(member), (order, number), (packs, kind == EntryKind::Receipt))?;
+        }
         self.entries.push(JournalEntry { hash: to_hex(&self.head.hash.0), ..entry });
         Ok(number)
     }
@@ -232,7 +238,7 @@ fn summarize(entry: &JournalEntry) -> Option<ChangeSummary> {
     let (packs, amount) = if units % size == 0 { (packs, 0) } else { (0, units.unsigned_abs()) };
     let (product, lot) = (entry.product.clone(), Some(entry.lot.clone()));
     Some(ChangeSummary {
-        kind: format!("stock-{}", serde_json::to_value(entry.kind).ok()?.as_str()?),
+        kind: format!("stock-{}", entry.kind_name()),
         medicines: vec![ChangedMedicine { product, lot, packs, amount, ..ChangedMedicine::default() }],
         ..ChangeSummary::default()
     })

@@ -41,7 +41,7 @@ impl OrderDocument {
             // The supplier reads the document, so it has the ledger's code.
             let product = match index.product(&code)? {
                 Some((canonical, _)) => canonical,
-                None if new.supplier.member.is_none() => code,
+                None if new.supplier.member.is_none() || line.name.is_some() => code,
                 None => {
                     let problem = Problem::new(Rule::ProductAbsent).because("invalid.order-product");
                     return Err(problem.with("value", code.code()));

@@ -69,7 +69,7 @@ fn open_purchases(
 }
 
 /// Returns true if the supplier has this name. A member has a Chinese and an English one.
-fn has_name(index: &LedgerIndex<'_>, supplier: &Supplier, name: &str) -> Result<bool, Problem> {
+pub(super) fn has_name(index: &LedgerIndex<'_>, supplier: &Supplier, name: &str) -> Result<bool, Problem> {
     let info = supplier.member.map(|member| index.member(MemberId(member))).transpose()?.flatten();
     let mut names = info.iter().flat_map(|info| [&info.name_zh, &info.name_en]).chain(&supplier.name);
     let wanted = normalized(name);

@@ -10,7 +10,7 @@ use medproof_basics::{
     clock,
     db::{Readable, Table, Transaction},
     error::Result,
-    keyring::to_hex,
+    keyring::{from_hex, to_hex},
     struct_codec,
 };
 use medproof_core::{
@@ -96,12 +96,6 @@ impl Orders {
         ORDER_OF_STEP.get(&self.rows, &step)
     }
 
-    /// Returns the member's purchases and sales with this number.
-    pub(super) fn with_number(&self, member: MemberId, number: &str) -> Result<Vec<OrderHead>> {
-        let digest = sha256(number.trim().to_uppercase().as_bytes());
-        BY_NUMBER.under(&self.rows, &(member, digest)).keys().map(|key| head(&self.rows, key?.2)).collect()
-    }
-
     /// Returns the member's purchases and sales whose number contains `part`.
     pub(super) fn with_number_part(&self, member: MemberId, part: &str) -> Result<Vec<OrderHead>> {
         let part = part.to_uppercase();
@@ -128,6 +122,12 @@ impl Orders {
     /// Returns the log indexes of the returns and take-backs that `member` sent after `first`, oldest first.
     pub(super) fn returns_after(&self, member: MemberId, first: LeafIndex) -> Result<Vec<LeafIndex>> {
         RETURNS.under(&self.rows, &member).after(Some(&(member, first))).keys().map(|key| Ok(key?.1)).collect()
+    }
+
+    /// Counts the later steps of an order whose documents are missing.
+    pub(super) fn missing_steps(&self, head: &OrderHead) -> Result<usize> {
+        let steps = LATER_STEPS.under(&self.rows, &head.id).keys();
+        steps.map(|key| MISSING.contains(&self.rows, &(head.buyer, key?.1)).map(usize::from)).sum()
     }
 
     /// Returns the log indexes of the member's steps whose documents are missing, newest first.
@@ -224,6 +224,9 @@ pub(super) fn document_arrived(tx: &Transaction<'_>, parties: &[MemberId], posit
         let Some(id) = MISSING.get(tx, &(party, position))? else { continue };
         MISSING.remove(tx, &(party, position))?;
         let Some(head) = order_of(tx, id)? else { continue };
+        if parties::is_statement(id) {
+            open::mark(tx, &head, Digest(id.0))?;
+        }
         head.document(tx)?.map_or(Ok(()), |document| add_number(tx, &head, &document))?;
     }
     Ok(())
@@ -256,7 +259,16 @@ fn backfill(tx: &Transaction<'_>) -> Result {
     HEADS.all(tx).keys().try_for_each(|id| open::mark(tx, &head(tx, id?)?, Digest::ZERO))
 }
 
-fn order_of(rows: &impl Readable, step: TradeId) -> Result<Option<OrderHead>> {
+/// Finds an order by the ID of one of its steps, or the member's purchases and sales with a number.
+pub(super) fn named(rows: &impl Readable, member: MemberId, name: &str) -> Result<Vec<OrderHead>> {
+    if let Some(step) = from_hex(name.trim()).map(TradeId) {
+        return order_of(rows, step).map(Vec::from_iter);
+    }
+    let digest = sha256(name.trim().to_uppercase().as_bytes());
+    BY_NUMBER.under(rows, &(member, digest)).keys().map(|key| head(rows, key?.2)).collect()
+}
+
+pub(super) fn order_of(rows: &impl Readable, step: TradeId) -> Result<Option<OrderHead>> {
     ORDER_OF_STEP.get(rows, &step)?.map(|id| head(rows, id)).transpose()
 }
 
@@ -325,7 +337,7 @@ const HEADS: Table<TradeId, StoredHead> = Table::new("order-head");
 type LaterStep = (TradeId, Option<(Day, Digest)>);
 
 /// The steps that follow each order, by log index.
-const LATER_STEPS: Table<(TradeId, LeafIndex), LaterStep> = Table::new("order-step");
+pub(super) const LATER_STEPS: Table<(TradeId, LeafIndex), LaterStep> = Table::new("order-step");
 const ORDER_OF_STEP: Table<TradeId, TradeId> = Table::new("order-of-step");
 
 /// Each member's purchases and sales, by time.

@@ -10,10 +10,14 @@ mod expected;
 pub mod index;
 pub mod invoices;
 pub mod movement;
+mod movement_reader;
 mod open;
 mod product;
 pub mod receipts;
+pub(crate) mod sale;
 pub(crate) mod sequence;
+pub mod shipments;
+pub mod statement;
 mod store;
 pub mod summary;
 mod tally;
@@ -114,7 +118,7 @@ pub(crate) async fn place(
     if orders.id_of(id)?.is_none() {
         let document = OrderDocument::new(&orders.index(), buyer, new)?;
         if let Some(number) = &document.number
-            && orders.with_number(buyer, number)?.iter().any(|head| head.buyer == buyer)
+            && index::named(&orders.rows, buyer, number)?.iter().any(|head| head.buyer == buyer)
         {
             return Err(Problem::new(Code::RequestOrderNumber).with("number", number));
         }
@@ -140,6 +144,17 @@ pub(crate) async fn place(
 pub fn show(node: &Node, member: MemberId, name: &str) -> Result<PurchaseOrder, Problem> {
     let orders = &Orders::read(node)?;
     view::describe(orders, &Order::load(orders, find(orders, member, name, OrderRole::Either)?)?)
+}
+
+/// Returns the order's price of a pack that its seller knows as `product`.
+pub(crate) fn selling_price(
+    orders: &Orders,
+    id: TradeId,
+    product: &ProductCode,
+    currency: &str,
+) -> Result<Option<Money>, Problem> {
+    let order = Order::with_id(orders, id)?;
+    order.price(&orders.index(), &order.as_ordered(&orders.index(), product)?, currency)
 }
 
 /// Returns the price that `buyer` pays for a pack under the order that a trade step belongs to.
@@ -232,6 +247,22 @@ impl Order {
         Ok(Some(quantities))
     }
 
+    /// Returns the code under which the buyer has ordered a product of the seller, who may have linked the two.
+    fn as_ordered(&self, index: &LedgerIndex<'_>, product: &ProductCode) -> Result<ProductCode, Problem> {
+        let key = |code: &ProductCode| product_key(index, self.head.seller.unwrap_or(self.head.buyer), code);
+        let wanted = key(product)?;
+        let mut found = product.clone();
+        for line in self.lines().unwrap_or_default() {
+            let code = names::product(&line.product)?;
+            if code == *product {
+                return Ok(code);
+            } else if key(&code)? == wanted {
+                found = code;
+            }
+        }
+        Ok(found)
+    }
+
     /// Returns the price of one pack, if the order has exactly one for the product and it is in `currency`.
     fn price(&self, index: &LedgerIndex<'_>, product: &ProductCode, currency: &str) -> Result<Option<Money>, Problem> {
         let (key, mut prices) = (product_key(index, self.head.buyer, product)?, Vec::new());
@@ -279,10 +310,7 @@ impl Order {
 
 /// Finds an order by its number, its ID, or the ID of one of its steps.
 fn find(orders: &Orders, member: MemberId, name: &str, role: OrderRole) -> Result<OrderHead, Problem> {
-    let mut found = match super::id(name.trim()) {
-        Some(step) => orders.of_step(step)?.into_iter().collect(),
-        None => orders.with_number(member, name)?,
-    };
+    let mut found = index::named(&orders.rows, member, name)?;
     // A shipment by a third member fails later, with a message that names the cause.
     found.retain(|head: &OrderHead| match role {
         OrderRole::Buyer => head.buyer == member,

@@ -6,8 +6,10 @@ use super::{
     document::checked_text,
     find,
     index::{OrderHead, Orders},
-    lock, store,
-    tally::{MovementReader, OVERRIDE_FIELD, Tally},
+    lock,
+    movement_reader::MovementReader,
+    store,
+    tally::{OVERRIDE_FIELD, Tally},
 };
 use crate::domain::{
     action::ActionParams,

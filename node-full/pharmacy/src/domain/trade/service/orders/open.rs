@@ -20,7 +20,7 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, items, node::Node};
-use medproof_platform::history;
+use medproof_platform::{api::problem::Problem, history};
 use medproof_rules::body::TradeId;
 use std::collections::BTreeSet;
 
@@ -32,8 +32,11 @@ pub(super) struct ClosedOrder {
 }
 
 impl ClosedOrder {
-    /// Describes a closed order. Returns `None` if something other than a return could still reopen it.
-    pub(super) fn new(orders: &Orders, head: OrderHead, tally: &Tally) -> Result<Option<Self>> {
+    /// Describes a closed order. Returns `None` if something other than a return could still reopen it, or goods are underway.
+    pub(super) fn new(orders: &Orders, head: OrderHead, tally: &Tally) -> std::result::Result<Option<Self>, Problem> {
+        if tally.has_goods_underway(&orders.index(), head.buyer)? {
+            return Ok(None);
+        }
         for shipment in store::shipments(&orders.rows, head.id)? {
             // The shipment's despatch advice may yet assign it to another order.
             if orders.id_of(shipment)?.is_none() {

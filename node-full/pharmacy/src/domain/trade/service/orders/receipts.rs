@@ -6,9 +6,10 @@ use super::{
     Order, OrderRole,
     compare::{Allowance, Direction},
     document::checked_text,
+    expected::has_name,
     find,
     index::Orders,
-    open, product_key,
+    open, product_key, statement,
     store::{self, BOOKINGS, Booking, RecordedPacks},
     tally::Tally,
 };
@@ -24,7 +25,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::Digest,
-    identity::{MemberId, ProductCode},
+    identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
 };
 use medproof_ledger::{local_changes::LocalChange, node::Node};
@@ -115,6 +116,29 @@ impl Purchase {
         find(&self.orders, self.order.head.buyer, number, OrderRole::Buyer).is_ok_and(|it| it.id == self.order.head.id)
     }
 
+    /// Returns the supplier, if it is a member.
+    pub(crate) const fn seller(&self) -> Option<MemberId> {
+        self.order.head.seller
+    }
+
+    /// Returns true if the supplier has shipped by count and, if `name` is given, has that name.
+    pub(crate) fn is_shipped_by_count(&self, name: Option<&str>) -> Result<bool, Problem> {
+        let Self { orders, order } = self;
+        let Some(seller) = self.seller() else { return Ok(false) };
+        let shipped = statement::Statement::of(orders, &orders.rows, order, seller)?;
+        Ok((shipped.is_outdated || !shipped.batches.is_empty())
+            && name.map_or(Ok(true), |name| has_name(&orders.index(), &order.supplier, name))?)
+    }
+
+    /// Returns the counted packs of a batch that came under the order, and have not gone back.
+    pub(crate) fn kept_packs(&self, rows: &impl Readable, product: &ProductCode, lot: &Lot) -> Result<u32, Problem> {
+        let head = &self.order.head;
+        let (sent, received) =
+            statement::FLOWS.get(rows, &(head.id, head.buyer, product.clone(), lot.clone()))?.unwrap_or_default();
+        let of_product = self.returnable(rows)?.get(&self.key(product)?).copied().unwrap_or(0);
+        Ok(u32::try_from(of_product.min(received - sent)).unwrap_or(0))
+    }
+
     /// Compares goods with what the order still allows after the bookings in `rows`, except that of `request`.
     pub(crate) fn check(
         &self,
@@ -124,7 +148,7 @@ impl Purchase {
     ) -> Result<ReceiptCheck, Problem> {
         let index = self.orders.index();
         let mut tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
-        tally.bookings.retain(|(id, _)| id != request);
+        tally.bookings.retain(|(id, _)| id != request || *id == Digest::ZERO);
         let mut allowance = Allowance::new(&index, &self.order, &tally, Direction::Receiving, &|_| false)?;
         let problems =
             goods.iter().map(|(product, quantity)| allowance.take(&[(product.clone(), u64::from(*quantity))]));
@@ -296,6 +320,9 @@ impl Purchase {
         let key = (self.order.head.id, request);
         if BOOKINGS.get(tx, &key)?.is_none_or(|stored| stored.is_reserved) {
             BOOKINGS.insert(tx, &key, booking)?;
+            if !booking.is_reserved {
+                statement::queue(tx, &self.order.head, self.order.head.buyer)?;
+            }
         }
         Ok(request)
     }

@@ -1,33 +1,29 @@
 //! Counts the packs that were shipped, received and returned under an order.
 //!
-//! The counts come from the ledger, so both parties get the same figures. A shipment belongs to the order if it names
+//! The counts come from the ledger and from the parties' statements, so both parties get the same figures. A shipment belongs to the order if it names
 //! the order or one of its steps. Its receipt, cancellation or return counts whether or not it names the order.
 
 use super::{
     Order,
     document::text_field,
     index::{Orders, RETURNS},
-    product_key, store,
+    movement_reader::{LoggedEvent, MovementReader},
+    product_key,
+    statement::Statement,
+    store,
     store::Booking,
 };
 use crate::domain::trade::types::orders::OrderNote;
-use medproof_basics::{clock, code::Code, db::Readable};
+use medproof_basics::{clock, db::Readable};
 use medproof_core::{
     hash::Digest,
     identity::{Day, MemberId, PackId, ProductCode, Serial},
     log::LeafIndex,
 };
-use medproof_ledger::{
-    documents,
-    index::LedgerIndex,
-    items::{CanonicalItem, affected_by},
-};
+use medproof_ledger::{documents, index::LedgerIndex, items::affected_by};
 use medproof_platform::api::{names, problem::Problem};
-use medproof_rules::body::{Act, EventBody, TradeId};
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
-    rc::Rc,
-};
+use medproof_rules::body::{Act, TradeId};
+use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
 
 /// The goods of one order.
 #[derive(Default)]
@@ -35,8 +31,13 @@ pub(super) struct Tally {
     /// The packs that are in transit (false) or received (true).
     packs: HashMap<PackId, bool>,
     returned: Vec<PackId>,
-    /// The product of each booked outside pack that has since been returned or taken back.
-    removed: Vec<ProductCode>,
+    /// The returned packs that the seller has not received.
+    pub(super) returning: Vec<PackId>,
+    /// The statements of an order between members.
+    pub(super) seller: Statement,
+    pub(super) buyer: Statement,
+    /// The booked outside packs that have since been returned (true) or taken back.
+    pub(super) removed: Vec<(PackId, bool)>,
     /// The receipts and returns that are not on the ledger, by request.
     pub(super) bookings: Vec<(Digest, Booking)>,
     /// The overrides of shipments and receipts, by log index.
@@ -52,22 +53,10 @@ pub(super) struct Progress {
     /// Received and not returned.
     pub(super) received: u64,
     pub(super) returned: u64,
-}
-
-/// A decoded event.
-pub(super) struct LoggedEvent {
-    position: LeafIndex,
-    pub(super) member: MemberId,
-    day: Day,
-    pub(super) body: EventBody,
-}
-
-/// A reader of items' histories. It decodes each event once, because one event can cover thousands of items.
-pub(super) struct MovementReader<'a> {
-    index: &'a LedgerIndex<'a>,
-    events: HashMap<LeafIndex, Rc<LoggedEvent>>,
-    /// The last day whose movements count; `None` for all.
-    last_day: Option<Day>,
+    /// The counted packs in transit. Negative if the buyer has received more than the seller has shipped by count.
+    pub(super) counted_in_transit: i64,
+    /// The packs that have gone back off the ledger, and that the seller has not taken back.
+    pub(super) counted_returning: u64,
 }
 
 impl Tally {
@@ -79,20 +68,23 @@ impl Tally {
     /// Counts the goods as they were at the end of `last_day`.
     pub(super) fn until(orders: &Orders, order: &Order, last_day: Option<Day>) -> Result<Self, Problem> {
         let mut bookings = store::bookings(&orders.rows, order.head.id)?;
-        bookings.retain(|(_, booking)| {
-            !booking.is_reserved && last_day.is_none_or(|last| booking.day <= clock::format_day(last))
-        });
-        Self::count(orders, order, bookings, last_day)
+        bookings.retain(|(_, booking)| !booking.is_reserved);
+        Self::count((orders, &orders.rows), order, bookings, last_day)
     }
 
     /// Counts the goods that use up the order's quantities: those of [`Self::of`], and those that goods-in has reserved.
     /// Reads the bookings from `rows`.
     pub(super) fn with_reserved(orders: &Orders, rows: &impl Readable, order: &Order) -> Result<Self, Problem> {
-        Self::count(orders, order, store::bookings(rows, order.head.id)?, None)
+        Self::count((orders, rows), order, store::bookings(rows, order.head.id)?, None)
     }
 
     /// Returns the packs with serials that count for the order.
     pub(super) fn counted_packs(&self) -> Vec<PackId> {
+        self.packs.keys().cloned().chain(self.recorded_packs()).collect()
+    }
+
+    /// Iterates over the outside packs that the buyer has recorded under the order.
+    pub(super) fn recorded_packs(&self) -> impl Iterator<Item = PackId> {
         let recorded =
             self.bookings.iter().flat_map(|(_, booking)| &booking.recorded).flat_map(|recorded| &recorded.packs);
         let parse = |(product, serial): &(String, String)| {
@@ -101,11 +93,17 @@ impl Tally {
                 serial: Serial::new(serial).ok()?,
             })
         };
-        self.packs.keys().cloned().chain(recorded.filter_map(parse)).collect()
+        recorded.filter_map(parse)
+    }
+
+    /// Returns true if a return or a counted shipment has not arrived.
+    pub(super) fn has_goods_underway(&self, index: &LedgerIndex<'_>, buyer: MemberId) -> Result<bool, Problem> {
+        let mut counts = self.progress(index, buyer, &|_| true)?.into_values();
+        Ok(!self.returning.is_empty() || counts.any(|it| it.counted_in_transit > 0 || it.counted_returning > 0))
     }
 
     fn count(
-        orders: &Orders,
+        (orders, rows): (&Orders, &impl Readable),
         order: &Order,
         bookings: Vec<(Digest, Booking)>,
         last_day: Option<Day>,
@@ -113,7 +111,20 @@ impl Tally {
         let head = &order.head;
         let index = &orders.index();
         let mut tally = Self { bookings, ..Self::default() };
-        let mut reader = MovementReader { last_day, ..MovementReader::new(index) };
+        if let Some(seller) = head.seller {
+            tally.seller = Statement::of(orders, rows, order, seller)?;
+            tally.buyer = Statement::of(orders, rows, order, head.buyer)?;
+        }
+        if tally.bookings.is_empty() {
+            tally.bookings.extend(tally.buyer.bookings.drain(..).map(|it| (Digest::ZERO, it)));
+        }
+        if let Some(last) = last_day.map(clock::format_day) {
+            tally.bookings.retain(|(_, booking)| booking.day <= last);
+            // Counted shipments have no days here, so they count from their receipt.
+            tally.seller.batches.clear();
+        }
+        let mut reader = MovementReader::new(index);
+        reader.last_day = last_day;
         for position in related_events(orders, order)? {
             let event = reader.event(position)?;
             let is_by_buyer = event.member == head.buyer;
@@ -156,7 +167,7 @@ impl Tally {
                 Entry::Vacant(new) => new.insert(product_key(index, buyer, code)?).clone(),
             })
         };
-        let mut counts: BTreeMap<ProductCode, Progress> = BTreeMap::new();
+        let mut counts = self.off_ledger(&mut key_of)?;
         for (pack, is_received) in self.packs.iter().filter(|(pack, _)| !is_excluded(pack)) {
             let progress = counts.entry(key_of(&pack.product)?).or_default();
             progress.received += u64::from(*is_received);
@@ -165,13 +176,22 @@ impl Tally {
         for pack in &self.returned {
             counts.entry(key_of(&pack.product)?).or_default().returned += 1;
         }
+        Ok(counts)
+    }
+
+    /// Counts the goods that no shipment on the ledger covers.
+    fn off_ledger(
+        &self,
+        mut key_of: impl FnMut(&ProductCode) -> Result<ProductCode, Problem>,
+    ) -> Result<BTreeMap<ProductCode, Progress>, Problem> {
+        let mut counts: BTreeMap<ProductCode, Progress> = BTreeMap::new();
         // Bookings are not stored in time order, so add all receipts before subtracting returns.
         for is_return in [false, true] {
             let bookings = self.bookings.iter().filter(|(_, booking)| booking.is_return == is_return);
             for (booking, (product, quantity)) in
                 bookings.flat_map(|(_, it)| it.lines.iter().map(move |line| (it, line)))
             {
-                let progress = counts.entry(key_of(&names::product(product)?)?).or_default();
+                let progress = counts.entry(key_of(&self.buyer.as_ordered(product)?)?).or_default();
                 let quantity = u64::from(*quantity);
                 if is_return {
                     progress.received = progress.received.saturating_sub(quantity);
@@ -183,12 +203,27 @@ impl Tally {
         }
         let cancelled = self.bookings.iter().filter(|(_, it)| it.is_correction && !it.is_return);
         for (code, quantity) in cancelled.flat_map(|(_, it)| &it.lines) {
-            let progress = counts.entry(key_of(&names::product(code)?)?).or_default();
+            let progress = counts.entry(key_of(&self.buyer.as_ordered(code)?)?).or_default();
             progress.returned = progress.returned.saturating_sub((*quantity).into());
         }
-        for product in &self.removed {
-            let progress = counts.entry(key_of(product)?).or_default();
+        for (pack, is_return) in &self.removed {
+            let progress =
+                counts.entry(key_of(&self.buyer.as_ordered(&names::product_text(&pack.product))?)?).or_default();
             progress.received = progress.received.saturating_sub(1);
+            progress.returned += u64::from(*is_return);
+        }
+        let mut flows: BTreeMap<_, [u64; 2]> = counts.keys().map(|key| (key.clone(), [0; 2])).collect();
+        for batch in self.seller.batches.iter().filter(|it| it.sent > 0 || it.received > 0) {
+            let [sent, taken_back] = flows.entry(key_of(&self.seller.as_ordered(&batch.product)?)?).or_default();
+            *sent += u64::from(batch.sent);
+            *taken_back += u64::from(batch.received);
+        }
+        for (key, [sent, taken_back]) in flows {
+            let it = counts.entry(key).or_default();
+            // Goods that the buyer has refused at the door come back without a return.
+            it.counted_in_transit = sent.cast_signed() - (it.received + it.returned.max(taken_back)).cast_signed();
+            it.in_transit = it.counted_in_transit.max(0).unsigned_abs();
+            it.counted_returning = it.returned.min(sent).saturating_sub(taken_back);
         }
         Ok(counts)
     }
@@ -249,6 +284,7 @@ impl Tally {
                 continue;
             }
             let next = reader.next_movement(&item, event.position)?;
+            self.returning.extend(packs.iter().filter(|_| next.is_none()).cloned());
             let is_cancelled = next.is_some_and(|next| matches!(next.body.act, Act::ShipCancel(_)));
             for pack in packs {
                 if is_cancelled {
@@ -290,8 +326,7 @@ impl Tally {
                 let Some(open) = receipts.get_mut(&name) else { continue };
                 let Some(receipt) = open.iter().position(|after| *after < position.0) else { continue };
                 open.swap_remove(receipt);
-                self.removed.push(pack.product.clone());
-                self.returned.extend(is_return.then(|| pack.clone()));
+                self.removed.push((pack.clone(), is_return));
             }
         }
         Ok(())
@@ -309,108 +344,14 @@ impl Tally {
     }
 }
 
-impl<'a> MovementReader<'a> {
-    pub(super) fn new(index: &'a LedgerIndex<'a>) -> Self {
-        Self { index, events: HashMap::new(), last_day: None }
-    }
-
-    fn is_too_late(&self, event: &LoggedEvent) -> bool {
-        self.last_day.is_some_and(|last| event.day > last)
-    }
-
-    /// Returns the latest event that sent, received or wrote off the item.
-    pub(super) fn last_movement(&mut self, item: &CanonicalItem) -> Result<Option<Rc<LoggedEvent>>, Problem> {
-        let positions = self.positions(item)?;
-        self.first_movement(positions.into_iter().rev())
-    }
-
-    fn next_movement(&mut self, item: &CanonicalItem, after: LeafIndex) -> Result<Option<Rc<LoggedEvent>>, Problem> {
-        let positions = self.positions(item)?;
-        self.first_movement(positions.into_iter().filter(|position| *position > after))
-    }
-
-    fn first_movement(
-        &mut self,
-        positions: impl Iterator<Item = LeafIndex>,
-    ) -> Result<Option<Rc<LoggedEvent>>, Problem> {
-        for position in positions {
-            let event = self.event(position)?;
-            if self.is_too_late(&event) {
-                continue;
-            }
-            if matches!(
-                event.body.act,
-                Act::Ship(_)
-                    | Act::ShipCancel(_)
-                    | Act::Receive(_)
-                    | Act::Return(_)
-                    | Act::Stolen(_)
-                    | Act::Lost(_)
-                    | Act::Destroy(_)
-            ) {
-                return Ok(Some(event));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Returns the pack itself, or the packs that a unit contained at `position`. The unit may have been unpacked
-    /// since, so its contents are replayed from its history.
-    fn packs_at(&mut self, item: CanonicalItem, position: LeafIndex) -> Result<Vec<PackId>, Problem> {
-        let unit = match item {
-            CanonicalItem::Pack(pack) => return Ok(vec![pack]),
-            CanonicalItem::Unit(unit) => unit,
-        };
-        let (mut packs, mut units) = (BTreeSet::new(), BTreeSet::new());
-        for earlier in self.positions(&CanonicalItem::Unit(unit))?.into_iter().filter(|earlier| *earlier < position) {
-            match &self.event(earlier)?.body.act {
-                Act::Aggregate(fields) if fields.unit == unit => {
-                    packs.extend(fields.items.packs.iter().map(|child| child.pack.clone()));
-                    units.extend(fields.items.units.iter().map(|child| child.unit));
-                }
-                Act::Disaggregate(fields) if fields.unit == unit => {
-                    for child in &fields.items.packs {
-                        packs.remove(&child.pack);
-                    }
-                    for child in &fields.items.units {
-                        units.remove(&child.unit);
-                    }
-                }
-                Act::Dissolve(fields) => {
-                    units.remove(&fields.unit);
-                }
-                _ => {}
-            }
-        }
-        for child in units {
-            packs.extend(self.packs_at(CanonicalItem::Unit(child), position)?);
-        }
-        Ok(packs.into_iter().collect())
-    }
-
-    fn positions(&self, item: &CanonicalItem) -> Result<Vec<LeafIndex>, Problem> {
-        Ok(self.index.custody(&item.path(&self.index.paths()))?.into_iter().map(|(position, _)| position).collect())
-    }
-
-    fn event(&mut self, position: LeafIndex) -> Result<Rc<LoggedEvent>, Problem> {
-        if let Some(event) = self.events.get(&position) {
-            return Ok(Rc::clone(event));
-        }
-        let event = self.index.event(position)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
-        let head = event.head();
-        let body = EventBody::decode(head.kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
-        let event = Rc::new(LoggedEvent { position, member: head.member, day: head.day, body });
-        self.events.insert(position, Rc::clone(&event));
-        Ok(event)
-    }
-}
-
 /// Returns a number that grows with each event or booking that can change a delivered or cancelled order.
 pub(super) fn revision(orders: &Orders, order: &Order) -> Result<u64, Problem> {
     let head = &order.head;
     let last_return = RETURNS.under(&orders.rows, &head.buyer).descending().first()?;
     let returns = last_return.map_or(0, |((_, position), ())| position.0);
-    Ok(returns + (related_events(orders, order)?.len() + store::bookings(&orders.rows, head.id)?.len()) as u64)
+    let arrived = head.steps.len() - orders.missing_steps(head)?;
+    Ok(returns
+        + (arrived + related_events(orders, order)?.len() + store::bookings(&orders.rows, head.id)?.len()) as u64)
 }
 
 /// Returns the log indexes of the events that name the order or its steps, and of the buyer's later returns.

@@ -131,12 +131,13 @@ impl OrderQuery<'_> {
 pub(super) fn lines(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<Vec<OrderLine>, Problem> {
     let mut progress = tally.progress(index, order.head.buyer, &|_| false)?;
     let mut quantities = order.quantities(index)?.unwrap_or_default();
-    let line = |product: &ProductCode, ordered: Option<u64>, Progress { in_transit, received, returned }: Progress| {
-        let outstanding =
-            |ordered: u64| if order.cancellation.is_some() { 0 } else { ordered.saturating_sub(received) };
-        let (product, outstanding) = (product_text(product), ordered.map(outstanding));
-        OrderLine { product, ordered, in_transit, received, returned, outstanding, ..OrderLine::default() }
-    };
+    let line =
+        |product: &ProductCode, ordered: Option<u64>, Progress { in_transit, received, returned, .. }: Progress| {
+            let outstanding =
+                |ordered: u64| if order.cancellation.is_some() { 0 } else { ordered.saturating_sub(received) };
+            let (product, outstanding) = (product_text(product), ordered.map(outstanding));
+            OrderLine { product, ordered, in_transit, received, returned, outstanding, ..OrderLine::default() }
+        };
     let mut lines = Vec::new();
     for given in order.lines().unwrap_or_default() {
         let product = product_key(index, order.head.buyer, &names::product(&given.product)?)?;

@@ -17,14 +17,15 @@ use medproof_core::{
     event::EventKind,
     identity::{MemberId, PackId},
     log::LeafIndex,
+    state::Path,
 };
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
     node::Node,
 };
-use medproof_platform::api::problem::Problem;
-use medproof_rules::body::{Act, number};
+use medproof_platform::{api::problem::Problem, history};
+use medproof_rules::body::{Act, ReturnReason, number};
 pub(crate) use origin::OriginCheck;
 
 /// Fails if `act` returns a pack to a member that neither held it nor issued its product or lot.
@@ -60,13 +61,29 @@ pub(crate) fn refusals(
         if origin.as_mut().map_or(Ok(true), |origin| origin.covers_all(&packs))? {
             others.push((*position, packs));
         } else {
-            refused.push((*position, Problem::new(Code::RequestReturnRecipient)));
+            let problem = Problem::new(Code::RequestReturnRecipient);
+            let is_recorded =
+                packs.first().map_or(Ok(false), |it| index.is_recorded(&index.paths().product(&it.product)))?;
+            refused.push((*position, if is_recorded { problem.advise("advice.return-counted") } else { problem }));
         }
     }
     if let Some(trade) = params.trade()? {
         refused.extend(movement::undelivered(node, sender, trade, &others)?);
     }
     Ok(refused)
+}
+
+/// Returns true if a reason questions the goods themselves.
+pub(crate) const fn is_fault(reason: ReturnReason) -> bool {
+    matches!(reason, ReturnReason::Recall | ReturnReason::Expired | ReturnReason::Damaged | ReturnReason::Quality)
+}
+
+/// Returns true if an item's newest shipment was a return for such a reason.
+pub(crate) fn is_faulty(index: &LedgerIndex<'_>, item: &Path) -> Result<bool> {
+    let steps = index.custody(item)?;
+    let last = steps.iter().rfind(|(_, step)| matches!(step.entry().kind, number::SHIP | number::RETURN));
+    let Some((at, _)) = last.filter(|(_, step)| step.entry().kind == number::RETURN) else { return Ok(false) };
+    Ok(matches!(history::act_at(index, *at)?, Act::Return(it) if is_fault(it.reason)))
 }
 
 /// Starts the check of a return that is not on the ledger yet. Returns `None` if the goods stay with the sender, or if

@@ -1,0 +1,94 @@
+//! Ships counted stock to the member that ordered it, and takes it back.
+
+use super::{
+    Booking,
+    booking::{Booked, BookedLine, append_lines, require_issuable, text, tolerate_late},
+    location, requests,
+    writer::{self, JournalWriter},
+};
+use crate::domain::{
+    restrictions::{stock_holds::StoredHold, types::HoldReason, usability::Usability},
+    stock::{
+        counted::types::{CountedLine, EntryDetails, EntryKind, RequestLine, StockSaleRequest},
+        late::LateEntry,
+    },
+    trade::service::orders::sale::Sale,
+};
+use medproof_basics::code::Code;
+use medproof_ledger::{local_changes::LocalChange, node::Node};
+use medproof_platform::api::{invalid, problem::Problem};
+
+/// Books a shipment. Refuses stock that must not be used and, without a reason, goods that do not fit the order.
+pub fn ship(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, late: Option<&LateEntry>) -> Booked {
+    commit(node, origin, (request, false), |journal, sale, lines, details| {
+        sale.require_admitted_buyer()?;
+        if details.reason.is_none() {
+            sale.check_shipment(
+                journal.tx,
+                &Vec::from_iter(lines.iter().map(|it| (it.product.clone(), it.amount.packs))),
+            )?;
+        }
+        append_lines(journal, lines, |journal, batch, line| {
+            let stock = journal.stock(batch, line.site)?;
+            let units = line.amount.units(stock.contents)?;
+            let takes_held = (stock.free() + 1..=stock.units).contains(&units.unsigned_abs());
+            let usability = Usability::new(node, journal.index, origin.member);
+            let check = require_issuable(node, journal, batch, line)
+                .and_then(|()| usability.require_no_recalled_box(&batch.product, &batch.lot))
+                .and_then(|()| if takes_held { Err(Problem::new(Code::NodeStockHeld)) } else { Ok(()) });
+            tolerate_late(journal, batch, late, check)?;
+            journal.append_as_of(late, EntryKind::SupplierReturn, (batch, line.site), -units, details.clone()).map(drop)
+        })
+    })
+}
+
+/// Books goods that a customer has returned or refused, whatever the state of their batch, and puts them on hold.
+pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, late: Option<&LateEntry>) -> Booked {
+    commit(node, origin, (request, true), |journal, sale, lines, details| {
+        let before = sale.counted_twice(journal.tx)?;
+        append_lines(journal, lines, |journal, batch, line| {
+            location::require_known(node, journal.tx, origin.member, line.site)?;
+            let units = line.amount.units(journal.stock(batch, line.site)?.contents)?;
+            journal.append_as_of(late, EntryKind::SupplierReturn, (batch, line.site), units, details.clone())?;
+            let note = details.reason.clone().or_else(|| details.supplier.clone());
+            let hold = StoredHold { note, ..journal.new_hold(HoldReason::Inspection)? };
+            journal.copy_hold((batch, line.site), &hold, units.unsigned_abs()).map(drop)
+        })?;
+        sale.check_returns(journal.tx)?;
+        let excess = sale.counted_twice(journal.tx)? - before;
+        if excess > 0 && !request.confirmed {
+            return Err(invalid::value("quantity", &excess.to_string(), "invalid.return-unannounced")
+                .extra("is_confirmable", true));
+        }
+        Ok(())
+    })
+}
+
+fn commit(
+    node: &Node,
+    origin: Booking<'_>,
+    (request, is_return): (&StockSaleRequest, bool),
+    book: impl FnOnce(&mut JournalWriter<'_>, &Sale, &[BookedLine], EntryDetails) -> Result<(), Problem>,
+) -> Booked {
+    let whole = |CountedLine { code, product, lot, quantity }| RequestLine {
+        code,
+        product,
+        lot,
+        quantity,
+        ..RequestLine::default()
+    };
+    let lines = Vec::from_iter(request.lines.iter().cloned().map(whole));
+    let lines = requests::resolve(node, origin, request.location.as_deref(), &lines)?;
+    requests::require_countersigner(node, origin, &lines)?;
+    let sale = Sale::find(node, origin.member, &request.order)?;
+    let details = EntryDetails {
+        reason: text("reason", request.reason.as_deref())?,
+        supplier: Some(sale.label()?),
+        order: Some(sale.reference(is_return).text()),
+        ..EntryDetails::default()
+    };
+    let entries =
+        writer::commit(node, origin, EntryKind::SupplierReturn, |journal| book(journal, &sale, &lines, details))?;
+    node.local_changes().note(origin.member, LocalChange::Orders);
+    Ok(entries)
+}

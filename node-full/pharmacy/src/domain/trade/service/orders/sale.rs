@@ -1,0 +1,112 @@
+//! Checks the counted goods that a seller ships under an order, or takes back.
+
+use super::{
+    Order, OrderRole,
+    compare::{Allowance, Direction},
+    find,
+    index::Orders,
+    movement::wrong_supplier,
+    product_key,
+    statement::SaleReference,
+    tally::Tally,
+};
+use medproof_basics::db::Readable;
+use medproof_core::{
+    identity::{MemberId, ProductCode},
+    leaf::{Leaf, MemberState},
+};
+use medproof_ledger::node::Node;
+use medproof_platform::api::{invalid, problem::Problem};
+use medproof_rules::Rule;
+use std::collections::BTreeMap;
+
+/// An order that a member fills, read before a transaction in that member's scope.
+pub(crate) struct Sale {
+    orders: Orders,
+    order: Order,
+}
+
+impl Sale {
+    /// Finds an order to `member` by its number or ID.
+    pub(crate) fn find(node: &Node, member: MemberId, name: &str) -> Result<Self, Problem> {
+        let orders = Orders::read(node)?;
+        let order = Order::load(&orders, find(&orders, member, name, OrderRole::Seller)?)?;
+        if order.head.seller != Some(member) {
+            return Err(wrong_supplier(order.label(), member));
+        }
+        Ok(Self { orders, order })
+    }
+
+    /// Reads the order of a journal entry.
+    pub(crate) fn of_entry(node: &Node, reference: SaleReference) -> Result<Self, Problem> {
+        let orders = Orders::read(node)?;
+        Ok(Self { order: Order::with_id(&orders, reference.order)?, orders })
+    }
+
+    pub(crate) const fn reference(&self, is_return: bool) -> SaleReference {
+        SaleReference { order: self.order.head.id, is_return }
+    }
+
+    /// Returns the buyer's name and the order's number, for the stock card.
+    pub(crate) fn label(&self) -> Result<String, Problem> {
+        let names =
+            self.orders.index().member(self.order.head.buyer)?.into_iter().flat_map(|it| [it.name_zh, it.name_en]);
+        let mut parts: Vec<_> = names.chain([self.order.label()]).filter(|it| !it.is_empty()).collect();
+        parts.dedup();
+        Ok(parts.join(" · "))
+    }
+
+    /// Refuses a buyer that is suspended or excluded, as the ledger does for packs with serials.
+    pub(crate) fn require_admitted_buyer(&self) -> Result<(), Problem> {
+        let index = self.orders.index();
+        match index.leaf(&index.paths().member(self.order.head.buyer))? {
+            Some(Leaf::Member(leaf)) if leaf.known_state() == Some(MemberState::Admitted) => Ok(()),
+            _ => Err(Problem::new(Rule::MemberAbsent)),
+        }
+    }
+
+    /// Refuses packs that the order does not allow.
+    pub(crate) fn check_shipment(&self, rows: &impl Readable, goods: &[(ProductCode, u64)]) -> Result<(), Problem> {
+        let Self { orders, order } = self;
+        let index = &orders.index();
+        order.lines().ok_or_else(|| invalid::parameter("order").because("invalid.order-unread"))?;
+        let tally = Tally::with_reserved(orders, rows, order)?;
+        let mut progress = tally.progress(index, order.head.buyer, &|_| true)?;
+        let mut allowance = Allowance::new(index, order, &tally, Direction::Shipping, &|_| false)?;
+        for (item, (code, packs)) in goods.iter().enumerate() {
+            let product = product_key(index, order.head.buyer, &order.as_ordered(index, code)?)?;
+            // The buyer may have booked these packs first.
+            let in_transit = &mut progress.entry(product.clone()).or_default().counted_in_transit;
+            *in_transit = in_transit.saturating_add_unsigned(*packs);
+            let new = u64::try_from(*in_transit).unwrap_or(0).min(*packs);
+            if let Some(problem) = allowance.take(&[(product, new)])?.filter(|_| new > 0) {
+                return Err(problem.extra("item", item));
+            }
+        }
+        Ok(())
+    }
+
+    /// Counts the packs that are on the books of both parties.
+    pub(crate) fn counted_twice(&self, rows: &impl Readable) -> Result<i64, Problem> {
+        let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        let progress = tally.progress(&self.orders.index(), self.order.head.buyer, &|_| true)?;
+        Ok(progress.values().map(|it| -it.counted_in_transit.min(0)).sum())
+    }
+
+    /// Fails if `rows` take back more of a product than was shipped, or more of a batch than either party has sent.
+    pub(crate) fn check_returns(&self, rows: &impl Readable) -> Result<(), Problem> {
+        let Tally { seller, buyer, .. } = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        let mut kept = BTreeMap::<_, i64>::new();
+        for it in &seller.batches {
+            *kept.entry(seller.as_ordered(&it.product)?).or_default() += i64::from(it.sent) - i64::from(it.received);
+        }
+        for batch in seller.batches.iter().filter(|it| it.received > it.sent) {
+            let is_announced = buyer.batches.iter().any(|it| it.lot == batch.lot && it.sent >= batch.received);
+            if !is_announced || kept.get(&seller.as_ordered(&batch.product)?) < Some(&0) {
+                let problem = invalid::value("quantity", &batch.lot, "invalid.sale-return");
+                return Err(problem.with("expected", batch.sent).with("found", batch.received));
+            }
+        }
+        Ok(())
+    }
+}
