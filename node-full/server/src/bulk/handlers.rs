@@ -46,15 +46,10 @@ pub(crate) async fn transfer(
     bytes: Bytes,
 ) -> HandlerResult {
     let late = late.checked(&app.node, context.caller()?)?;
-    let mut warning = None;
-    let response = book(&app.node, &context, &bytes, |node, booking, request| {
-        let booked = match &late {
-            Some(late) => late_move::book(node, booking, request, late),
-            None => requests::transfer(node, booking, request),
-        };
-        booked.inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
-    })?;
-    Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(&app.node))))
+    hand_out(&app.node, &context, &bytes, |node, booking, request| match &late {
+        Some(late) => late_move::book(node, booking, request, late),
+        None => requests::transfer(node, booking, request),
+    })
 }
 
 /// Books a write-off.
@@ -98,12 +93,7 @@ pub(crate) async fn ship(
     bytes: Bytes,
 ) -> HandlerResult {
     let late = late.checked(&app.node, context.caller()?)?;
-    let mut warning = None;
-    let response = book(&app.node, &context, &bytes, |node, origin, request| {
-        let booked = sales::ship(node, origin, request, late.as_ref());
-        booked.inspect(|entries| warning = handover::booking_warning(node, origin.member, entries))
-    })?;
-    Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(&app.node))))
+    hand_out(&app.node, &context, &bytes, |node, origin, request| sales::ship(node, origin, request, late.as_ref()))
 }
 
 /// Books a customer's return.
@@ -197,6 +187,21 @@ fn book<R: DeserializeOwned>(
 ) -> HandlerResult {
     let request = request::json(context, bytes)?;
     Ok(created(block_in_place(|| perform(node, booking(context)?, &request))?))
+}
+
+/// Like [`book`], with the warnings for goods that go on towards a patient.
+fn hand_out<R: DeserializeOwned>(
+    node: &Node,
+    context: &RequestContext,
+    bytes: &[u8],
+    perform: impl FnOnce(&Node, Booking<'_>, &R) -> Result<Vec<JournalEntry>, Problem>,
+) -> HandlerResult {
+    let mut warning = None;
+    let response = book(node, context, bytes, |node, booking, request| {
+        perform(node, booking, request)
+            .inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
+    })?;
+    Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(node))))
 }
 
 fn booking(context: &RequestContext) -> Result<Booking<'_>, Problem> {

@@ -27,7 +27,7 @@ pub(super) fn compare(
     }
     let shipped = match &delivery.order {
         Some(order) => shipments::of_order(node, member, order)?.batches,
-        None => shipments::incoming(node, member)?.batches,
+        None => shipments::underway(node, member, false)?.batches,
     };
     let mut totals = BTreeMap::<_, u64>::new();
     for line in lines.filter(|_| !shipped.is_empty()) {

@@ -4,11 +4,14 @@ use super::{
     Order, OrderRole, find,
     index::Orders,
     open, product_key, product_key_text,
-    statement::{SALES, StatementDelivery},
+    statement::{FLOWS, SALES, StatementDelivery},
     tally::Tally,
     view,
 };
-use crate::domain::trade::types::orders::{ShippedBatch, ShippedBatches};
+use crate::domain::trade::{
+    service::parties,
+    types::orders::{ShippedBatch, ShippedBatches},
+};
 use medproof_core::{
     coverage::is_same_lot,
     identity::{Lot, MemberId, PackId, ProductCode},
@@ -30,13 +33,20 @@ pub fn of_order(node: &Node, member: MemberId, name: &str) -> Result<ShippedBatc
 /// Lists the batches that are on their way to a member: from its suppliers, and back from its customers. Must not be
 /// called inside a transaction.
 pub fn incoming(node: &Node, member: MemberId) -> Result<ShippedBatches, Problem> {
+    underway(node, member, true)
+}
+
+/// Like [`incoming`]. Without `with_serials`, it skips the orders that have no counted goods.
+pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Result<ShippedBatches, Problem> {
     let orders = &Orders::read(node)?;
     let mut all = ShippedBatches::default();
     let mut closed = Vec::new();
     for head in open::newest(orders, member, None) {
         let head = head?;
         let is_buyer = head.buyer == member;
-        if head.seller.is_none() {
+        let is_counted = head.steps.iter().copied().any(parties::is_statement)
+            || FLOWS.under(&orders.rows, &head.id).first()?.is_some();
+        if !is_counted && (is_buyer || !with_serials) {
             continue;
         }
         let order = Order::load(orders, head)?;
