@@ -127,7 +127,7 @@ impl InviteArgs {
 #[derive(Debug, Args)]
 pub(crate) struct AdmitArgs {
     /// The reply that the new member sent back.
-    file: PathBuf,
+    reply: PathBuf,
     /// The fingerprint that the new member reads out to you.
     #[arg(long)]
     fingerprint: String,
@@ -140,7 +140,7 @@ pub(crate) struct AdmitArgs {
 impl AdmitArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         let output = &context.output;
-        let reply: Reply = folder::read_toml(&self.file)?;
+        let reply: Reply = folder::read_toml(&self.reply)?;
         let invitation = Invitation::find(&own_copy(&context.folder, reply.member));
         let invitation = invitation.ok_or_else(|| output.invalid_argument("invalid.invitation", &[]))?;
         let digits = |text: &str| text.to_lowercase().replace([' ', '-'], "");

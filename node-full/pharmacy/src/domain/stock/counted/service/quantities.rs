@@ -47,7 +47,9 @@ impl JournalWriter<'_> {
             Ok(())
         })?;
         self.amend_move(batch, [site, other], (original, moved), reason.as_deref())?;
-        self.restore_holds(batch, site, (added - moved).max(0).unsigned_abs(), since_ms)?;
+        // Returned units are not those that a past entry took from a hold.
+        let cover = if kind == EntryKind::PatientReturn { Self::extend_holds } else { Self::restore_holds };
+        cover(self, batch, site, (added - moved).max(0).unsigned_abs(), since_ms)?;
         if kind == EntryKind::Receipt && change < 0 {
             self.note_reduction(batch, number)?;
         }

@@ -207,9 +207,12 @@ fn is_same_delivery(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
     }
 }
 
+/// A late batch, the number of its receipt, and the units that it gave.
+type Loan = (BatchKey, u64, i64);
+
 /// The entries that have reduced a receipt.
 const REDUCTIONS: Table<(MemberId, ProductCode, u64), ()> = Table::new("stock-receipt-reduction");
-/// The late receipt and the units that have covered a shortfall, by the dispensing's ID and the journal's length then.
-const LOANS: Table<(MemberId, [u8; 32], u64), (BatchKey, u64, i64)> = Table::new("stock-loan");
+/// The loans that have covered a shortfall, by the dispensing's ID and the journal's length then.
+const LOANS: Table<(MemberId, [u8; 32], u64), Loan> = Table::new("stock-loan");
 /// Maximum time between a reduction and the receipt that replaces it.
 const MAX_GAP_MS: u64 = 7 * 86_400_000;
