@@ -62,6 +62,13 @@ impl Region {
             }
             let roles = "--staff machine --staff qa --staff pharmacist --purpose TREAT";
             staff.push(own.with_token(&format!("--subject staff {roles} --member {number}")));
+            // A running node looks for new keys once a second.
+            let step = json!({ "step": "confirmation", "counterparty": 1, "document": { "note": "Joined" } });
+            let mut attempts = 0..;
+            wait_until("the node signs for its member", || {
+                let key = format!("joined-{}", attempts.next().unwrap());
+                staff[at].post("/v1/orders", &key, &step).unwrap().0 != 403
+            });
         }
         Self { layout, nodes, staff, fixture }
     }
