@@ -4,11 +4,11 @@
 //! relationship to it (holder, issuer and so on).
 
 use crate::{
-    body::{Capacity, EventItems, EventSalt, SiteId},
+    body::{Capacity, EventItems, EventSalt, OUTSIDE, SiteId},
     context::ExecutionContext,
     hold,
     item::{ItemLeaf, ItemWorkingCopy, ParentUnit},
-    kinds::lots,
+    kinds::{lots, outside},
     overlay::ReadError,
     refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
     table::{ItemColumn, StateTransition, goes_forward},
@@ -31,7 +31,7 @@ pub(crate) struct ItemRequirements {
     pub(crate) site: Option<SiteId>,
     /// The kind of event being undone.
     pub(crate) undone: Option<EventKind>,
-    /// Whether the event reports a fact that a restricted or expired lot cannot prevent any more.
+    /// Whether the event reports a fact that a hold, or a restricted or expired lot, cannot prevent any more.
     pub(crate) is_handed_over: bool,
 }
 
@@ -80,6 +80,13 @@ impl ItemLocation {
     /// Returns true if the item is inside a unit that has not been dissolved.
     pub(crate) fn is_inside(&self) -> bool {
         self.parent.as_ref().is_some_and(|parent| !parent.is_dissolved())
+    }
+
+    /// Returns true if `salt` opens the holder commitment to `member`.
+    fn is_held_by(&self, member: MemberId, salt: Option<EventSalt>) -> bool {
+        salt.is_some_and(|EventSalt(salt)| {
+            custody::holder(&custody::holder_salt(&salt, &self.holder_path), member) == self.holder
+        })
     }
 }
 
@@ -209,7 +216,17 @@ impl ExecutionContext<'_, '_> {
         if let Some(above) = &item.dissolved_parent {
             item.inherit_holds(above.leaf.prior, self.today);
         }
-        item.check_state(check.column)?;
+        let is_outside =
+            check.column == ItemColumn::Receive && location.is_held_by(OUTSIDE, salt) && outside::is_open(self)?;
+        if is_outside && item.state == State::Active.into() {
+            // Only the leaf of its dissolved case says that the pack is in transit.
+            item.set_state(State::InTransit, self.today);
+        }
+        if check.is_handed_over {
+            item.check_state_under_holds(check.column)?;
+        } else {
+            item.check_state(check.column)?;
+        }
         if let Some(lost) = location.lost {
             return refuse(Rule::State(lost, RefusedObjectKind::Unit));
         }
@@ -218,7 +235,9 @@ impl ExecutionContext<'_, '_> {
         if !check.is_handed_over {
             self.check_market(&item, check.column)?;
         }
-        self.check_capacity(&item, &location, salt, check)?;
+        if !is_outside {
+            self.check_capacity(&item, &location, salt, check)?;
+        }
         if let (ItemLeaf::Pack { leaf, .. }, true) = (&item.leaf, check.moves_pack()) {
             lots::mark_moved(self, &leaf.lot.path(&item.path))?;
         }
@@ -272,7 +291,7 @@ impl ExecutionContext<'_, '_> {
         check: &ItemRequirements,
     ) -> Result<(), ExecutionError> {
         match check.capacity {
-            Capacity::Holder => require(self.opens_holder(location, salt), Rule::HolderOther),
+            Capacity::Holder => require(location.is_held_by(self.sender(), salt), Rule::HolderOther),
             Capacity::Issuer => {
                 let issuers = self.issuers(item)?;
                 self.require_issuer(&issuers)
@@ -280,13 +299,6 @@ impl ExecutionContext<'_, '_> {
             Capacity::Regulator => require(self.is_regulator(), Rule::RegulatorOnly),
             Capacity::Shipper => require(self.opens_place(item, salt, check), Rule::UndoPlace),
         }
-    }
-
-    fn opens_holder(&self, location: &ItemLocation, salt: Option<EventSalt>) -> bool {
-        let opens = |EventSalt(salt)| {
-            custody::holder(&custody::holder_salt(&salt, &location.holder_path), self.sender()) == location.holder
-        };
-        salt.is_some_and(opens)
     }
 
     fn opens_place(&self, item: &ItemWorkingCopy, salt: Option<EventSalt>, check: &ItemRequirements) -> bool {

@@ -7,8 +7,8 @@ use crate::{
     effect::LeafEffect,
     envelope::{self, VerifiedEvent},
     kinds::{
-        cold_chain, contracts, governance, holds, keys, leaflets, lots, members, movement, outcome, ownership, packs,
-        products, recorded, records, reports, returns, trade, units,
+        cold_chain, contracts, governance, holds, keys, leaflets, lots, members, movement, outcome, outside, ownership,
+        packs, products, recorded, records, reports, returns, trade, units,
     },
     overlay::{ReadError, StateOverlay, StateReader},
     refusal::ExecutionError,
@@ -232,6 +232,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
             trade::check(context, body, fields)
         }
         Act::Ship(fields) => movement::ship(context, fields),
+        Act::ShipOutside(fields) => outside::ship(context, fields),
         Act::ShipCancel(fields) => movement::cancel_shipment(context, fields),
         Act::Return(fields) => movement::return_goods(context, fields),
         Act::Receive(fields) => movement::receive(context, fields),

@@ -218,7 +218,28 @@ impl ItemWorkingCopy {
     }
 
     pub(crate) fn check_state(&mut self, column: ItemColumn) -> Result<(), ExecutionError> {
-        let state = self.known_state()?;
+        // A pack that was handed over under a hold keeps the hold, but can no longer move.
+        let is_allowed = matches!(
+            column,
+            ItemColumn::Lock | ItemColumn::Unlock | ItemColumn::Quarantine | ItemColumn::Release | ItemColumn::Destroy
+        );
+        if !is_allowed && self.is_dispensed_under_hold() {
+            return self.refuse_state(State::Dispensed);
+        }
+        self.check_cell(self.known_state()?, column)
+    }
+
+    /// Like [`Self::check_state`], for the state that the item has without its holds.
+    pub(crate) fn check_state_under_holds(&mut self, column: ItemColumn) -> Result<(), ExecutionError> {
+        let state = hold::underlying_state(self.state, self.prior);
+        self.check_cell(state.known().ok_or(ReadError::State(state))?, column)
+    }
+
+    fn is_dispensed_under_hold(&self) -> bool {
+        matches!(self.prior, Some(PriorState::Held { state, .. }) if state == State::Dispensed.into())
+    }
+
+    fn check_cell(&mut self, state: State, column: ItemColumn) -> Result<(), ExecutionError> {
         self.cell = match self.level() {
             RefusedObjectKind::Unit => unit_cell(state, column),
             _ => pack_cell(state, column),

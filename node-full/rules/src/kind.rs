@@ -38,6 +38,8 @@ impl EventKindDefinition {
         match (self.number.0, role.0) {
             // Wholesalers and pharmacies record outside goods, and correct what they have recorded.
             (407 | 412 | 509 | 602 | 603, 3 | 5) | (401 | 510 | 1007, 5) => 5,
+            // Wholesalers report the recalls of such goods.
+            (511 | 512, 3) => 5,
             _ => 0,
         }
     }
@@ -75,6 +77,7 @@ const REGULATOR: [&str; 5] = ["r", "", "", "", ""];
 const HOLDER: [&str; 5] = ["", "h", "h", "h", "h"];
 const REGULATOR_OR_HOLDER: [&str; 5] = ["r", "h", "h", "h", "h"];
 const DISPENSER: [&str; 5] = ["", "", "", "h", "h"];
+const RECORDER: [&str; 5] = ["", "", "•", "•", "•"];
 const TRADER: [&str; 5] = ["", "•", "•", "•", "•"];
 const ANYONE: [&str; 5] = ["•"; 5];
 const NO_CAPACITY: &[Capacity] = &[];
@@ -140,7 +143,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(409, "leaflet-file", ANY_ISSUER_OR_REGULATOR).since(3),
     plain(410, "leaflet-publish", ANY_ISSUER_OR_REGULATOR).since(3),
     plain(411, "leaflet-withdraw", ANY_ISSUER_OR_REGULATOR).since(3),
-    plain(412, "product-dispute", ["", "", "•", "•", "•"]).since(4),
+    plain(412, "product-dispute", RECORDER).since(4),
     plain(413, "product-consent", REGULATOR).since(4),
     plain(414, "product-give-up", ["", "", "", "i", ""]).since(4),
     plain(500, "lot-release", ISSUER),
@@ -154,13 +157,13 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(508, "lot-recall-reason", ISSUER_OR_REGULATOR).since(2),
     plain(509, "lot-record", ["•", "i", "•", "•", "•"]).since(3),
     plain(510, "lot-correct", ["r", "i", "i", "i", "i"]).since(3),
-    plain(511, "lot-report", CARE_PROVIDER).since(4),
-    plain(512, "lot-report-withdraw", CARE_PROVIDER).since(4),
+    plain(511, "lot-report", RECORDER).since(4),
+    plain(512, "lot-report-withdraw", RECORDER).since(4),
     plain(513, "lot-report-dismiss", REGULATOR).since(4),
     plain(514, "recall-close", REGULATOR).since(5),
     plain(600, "pack-register", ISSUER),
     plain(601, "pack-alias", ISSUER),
-    plain(602, "pack-record", ["", "", "•", "•", "•"]).since(3),
+    plain(602, "pack-record", RECORDER).since(3),
     packs(603, "pack-lot-correct", ["", "", "h", "h", "h"], AS_HOLDER).since(4),
     items(700, "aggregate", HOLDER, AS_HOLDER),
     items(701, "disaggregate", HOLDER, AS_HOLDER),
@@ -177,6 +180,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     items(903, "receive", HOLDER, AS_HOLDER),
     items(904, "put-away", HOLDER, AS_HOLDER),
     items(905, "ward-issue", DISPENSER, AS_HOLDER),
+    items(906, "ship-outside", HOLDER, AS_HOLDER).since(5),
     packs(1000, "dispense", DISPENSER, AS_HOLDER),
     packs(1001, "dispense-partly", DISPENSER, AS_HOLDER),
     packs(1002, "sample", REGULATOR_OR_HOLDER, AS_HOLDER_OR_REGULATOR),
@@ -200,7 +204,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(1301, "document-store", ANYONE),
     plain(1302, "audit-anchor", ANYONE),
     plain(1303, "suspicion", ANYONE),
-    plain(1400, "notice-set", ["r", "i", "i", "•", "•"]).since(5),
+    plain(1400, "notice-set", ["r", "i", "•", "•", "•"]).since(5),
     plain(1401, "notice-end", ANYONE).since(5),
     plain(1402, "list-sweep", ANYONE).since(5),
     plain(1403, "list-prune", ANYONE).since(5),

@@ -73,8 +73,14 @@ const LOTS: &[EventKind] = &[
     number::PACK_REGISTER,
 ];
 const OUTCOMES: &[EventKind] = &[number::DISPENSE, number::DISPENSE_PARTLY, number::SAMPLE, number::EXPORT];
-const FORWARD: &[EventKind] =
-    &[number::SHIP, number::WARD_ISSUE, number::DISPENSE, number::DISPENSE_PARTLY, number::EXPORT];
+const FORWARD: &[EventKind] = &[
+    number::SHIP,
+    number::WARD_ISSUE,
+    number::SHIP_OUTSIDE,
+    number::DISPENSE,
+    number::DISPENSE_PARTLY,
+    number::EXPORT,
+];
 const ALREADY_SET: &str = "NMVS_NC_PCK_19";
 
 /// The mappings, in the order of `docs/events.md`. The first match applies.

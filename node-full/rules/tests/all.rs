@@ -14,6 +14,7 @@ mod contracts;
 mod invariants;
 mod leaflets;
 mod ledger;
+mod outside;
 mod packs;
 mod proofs;
 mod recorded;

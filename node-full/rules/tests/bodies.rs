@@ -214,6 +214,7 @@ fn samples() -> Vec<EventBody> {
         Act::Receive(Receive { site, trade: None, items: items(holder) }),
         Act::PutAway(at(items(holder))),
         Act::WardIssue(at(items(holder))),
+        Act::ShipOutside(at(items(holder))),
         Act::Dispense(at(packs(holder))),
         Act::DispensePartly(PartialDispenseBody { site, portions: vec![portion("22", 1, 3), portion("9", 2, 1)] }),
         Act::Sample(at(packs(Capacity::Regulator))),

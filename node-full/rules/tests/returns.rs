@@ -105,8 +105,8 @@ fn a_return_needs_version_3_the_holder_and_one_dispensed_pack() {
 }
 
 #[test]
-fn a_handed_over_pack_passes_a_recall_from_version_5_on_but_never_its_own_hold() {
-    for (version, is_held, is_recorded) in [(4, false, false), (5, true, false), (5, false, true)] {
+fn a_handed_over_pack_passes_a_recall_from_version_5_on() {
+    for (version, is_held, is_recorded) in [(4, false, false), (4, true, false), (5, true, true), (5, false, true)] {
         let mut ledger = stocked();
         let close = || Act::RecallClose(RecallClose { product: product(1), lot: Some(lot_name("L1")) });
         let recall = LotRestriction {
@@ -129,4 +129,27 @@ fn a_handed_over_pack_passes_a_recall_from_version_5_on_but_never_its_own_hold()
         assert!(ledger.send(HOSPITAL, 4, body.clone()).is_err());
         assert_eq!(ledger.send(HOSPITAL, 4, body.with_documents(vec![HANDED_OVER])).is_ok(), is_recorded);
     }
+}
+
+#[test]
+fn a_handed_over_pack_keeps_its_hold_and_cannot_move_again() {
+    let mut ledger = stocked();
+    ledger.force_rules(5);
+    let quarantine = Quarantine { reason: PackHoldReason::Quality, items: ledger.held(&["S1"]) };
+    ledger.apply_ok(HOSPITAL, Act::Quarantine(quarantine));
+    let dispense = |ledger: &TestLedger| {
+        EventBody::new(Digest::ZERO, Act::Dispense(at_site(ledger.held(&["S1"])))).with_documents(vec![HANDED_OVER])
+    };
+    ledger.send(HOSPITAL, 4, dispense(&ledger)).unwrap();
+    assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::Quarantined.into(), 0));
+    assert!(ledger.send(HOSPITAL, 4, dispense(&ledger)).is_err());
+    for act in [Act::PutAway, Act::Lost, Act::Dispense] {
+        assert_eq!(ledger.refusal_code(HOSPITAL, act(at_site(ledger.held(&["S1"])))), "rules.state.dispensed-pack");
+    }
+    ledger.apply_ok(
+        HOSPITAL,
+        Act::Release(medproof_rules::body::Release { allowance_minutes: 0, items: ledger.held(&["S1"]) }),
+    );
+    assert_eq!(ledger.pack("S1").state, State::Dispensed.into());
+    ledger.check_chains();
 }

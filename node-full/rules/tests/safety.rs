@@ -234,7 +234,7 @@ fn a_report_lasts_while_anybody_supports_it_and_a_dismissal_until_a_new_cause() 
     }
     assert_eq!(ledger.refusal_code(PHARMACY, withdrawal()), "rules.hold.none");
     assert_eq!(ledger.refusal_code(CLINIC, end(reports(1..2), true)), "rules.regulator.only");
-    assert_eq!(ledger.refusal_code(WHOLESALER, report(RecallReason::Quality)), "rules.event.sender");
+    assert_eq!(ledger.refusal_code(MANUFACTURER, report(RecallReason::Quality)), "rules.event.sender");
 }
 
 #[test]
@@ -263,7 +263,7 @@ fn a_link_takes_its_orders_details_and_ends_with_it() {
     let copy = |number| set(link(number), RecallReason::Falsified);
     ledger.apply_ok(REGULATOR, order());
     assert_eq!(ledger.refusal_code(HOSPITAL, copy(9)), "rules.safety.link");
-    assert_eq!(ledger.refusal_code(WHOLESALER, copy(1)), "rules.event.sender");
+    assert_eq!(ledger.refusal_code(MANUFACTURER, copy(1)), "rules.event.sender");
     for (steps, status) in [
         (vec![(HOSPITAL, copy(1)), (CLINIC, copy(1)), (PHARMACY, copy(1))], Active),
         (vec![(REGULATOR, end(vec![key(1, SafetyScope::All, true)], true))], Active),

@@ -52,7 +52,7 @@ fn capacities_match_spec() {
         assert_eq!(kind.is_packs_only, row[3].contains("items (packs)"), "{}", kind.name);
         seen += 1;
     }
-    assert_eq!(seen, 6 + 12 + 6);
+    assert_eq!(seen, 7 + 12 + 6);
 }
 
 #[test]

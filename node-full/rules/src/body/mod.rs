@@ -54,7 +54,7 @@ pub use crate::safety::{
     upkeep::{ListPrune, ListSweep},
 };
 use crate::{
-    contract::{ContractAttachment, TRIGGERS},
+    contract::{ContractAttachment, trigger_of},
     kind,
 };
 use field::BodyField;
@@ -71,8 +71,11 @@ use medproof_core::{
 pub const MAX_DOCUMENTS: usize = 16;
 
 /// The entry among a dispensing's documents which says that the patient already has the pack. From rules version 5 on, its
-/// expiry and the states of its lot and product then refuse nothing. No real commitment is zero.
+/// holds, its expiry and the states of its lot and product then refuse nothing. No real commitment is zero.
 pub const HANDED_OVER: Digest = Digest::ZERO;
+
+/// The holder of goods that have left the network. From rules version 5 on, no member can get this number.
+pub const OUTSIDE: MemberId = MemberId(0);
 
 /// A site's identifier: a GS1 location number (GLN) or, from 10^13 upward, a number assigned by the member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -144,7 +147,7 @@ impl EventBody {
         let idempotency = BodyField::get(&mut reader)?;
         let documents = get_documents(&mut reader)?;
         let act = Act::get(kind, &mut reader)?;
-        let attachment = if TRIGGERS.contains(&kind) {
+        let attachment = if trigger_of(kind).is_some() {
             ContractAttachment::read(&mut reader)?
         } else {
             ContractAttachment::default()
@@ -274,6 +277,7 @@ acts! {
     903 RECEIVE Receive(Receive),
     904 PUT_AWAY PutAway(ItemsAtSite),
     905 WARD_ISSUE WardIssue(ItemsAtSite),
+    906 SHIP_OUTSIDE ShipOutside(ItemsAtSite),
     1000 DISPENSE Dispense(ItemsAtSite),
     1001 DISPENSE_PARTLY DispensePartly(PartialDispenseBody),
     1002 SAMPLE Sample(ItemsAtSite),
@@ -333,6 +337,7 @@ impl Act {
             | Self::ShipCancel(ItemsAtSite { items, .. })
             | Self::PutAway(ItemsAtSite { items, .. })
             | Self::WardIssue(ItemsAtSite { items, .. })
+            | Self::ShipOutside(ItemsAtSite { items, .. })
             | Self::Dispense(ItemsAtSite { items, .. })
             | Self::Sample(ItemsAtSite { items, .. })
             | Self::PackLotCorrect(PackLotCorrection { items, .. })
@@ -360,6 +365,7 @@ impl Act {
             | Self::ShipCancel(ItemsAtSite { site, .. })
             | Self::PutAway(ItemsAtSite { site, .. })
             | Self::WardIssue(ItemsAtSite { site, .. })
+            | Self::ShipOutside(ItemsAtSite { site, .. })
             | Self::Dispense(ItemsAtSite { site, .. })
             | Self::Sample(ItemsAtSite { site, .. })
             | Self::Lost(ItemsAtSite { site, .. })

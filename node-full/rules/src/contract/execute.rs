@@ -2,7 +2,7 @@
 
 use super::{
     ContractAttachment, ContractEffect, ContractLeaves, ContractOutput, ContractRefusal, ContractRun, ContractState,
-    MAX_WRITES, RunError, TriggerEvent, Visibility, counterparty, input::EventLots,
+    MAX_WRITES, RunError, TriggerEvent, Visibility, counterparty, input::EventLots, trigger_of,
 };
 use crate::{
     body::Act,
@@ -50,7 +50,7 @@ pub(crate) fn run_contracts(
         return Ok(());
     }
     let event = TriggerEvent {
-        kind: act.kind(),
+        kind: trigger_of(act.kind()).unwrap_or(act.kind()),
         sender: context.sender(),
         today: context.today,
         counterparty: counterparty(act),

@@ -106,9 +106,7 @@ pub trait ContractLeaves {
     /// Lists the contracts that an event of `member` runs, with their code hashes. Frozen ones are left out.
     fn triggered(&mut self, member: MemberId, kind: EventKind) -> Result<Vec<(ContractId, Digest)>, Self::Error> {
         let mut triggered = Vec::new();
-        if !super::TRIGGERS.contains(&kind) {
-            return Ok(triggered);
-        }
+        let Some(kind) = super::trigger_of(kind) else { return Ok(triggered) };
         for Follow { contract, .. } in self.follows(member)?.into_iter().filter(|it| it.triggers.contains(kind)) {
             if let Some(leaf) = self.contract(contract)?
                 && self.is_frozen(&leaf.code)? == Some(false)

@@ -18,7 +18,7 @@ pub use runner::{
     ContractMessage, ContractOutput, ContractRunner, ContractState, MAX_WRITES, Notice, NoticeKind, RunError,
     TriggerEvent, TriggerLot, Visibility,
 };
-pub use trigger::{MAX_CONTRACTS_PER_KIND, TRIGGERS, TriggerSet, counterparty};
+pub use trigger::{MAX_CONTRACTS_PER_KIND, TRIGGERS, TriggerSet, counterparty, trigger_of};
 
 use medproof_core::{hash::Digest, leaf::ContractId};
 

@@ -1,6 +1,6 @@
 //! The event kinds that can run a contract.
 
-use crate::body::{Act, field::BodyField, number};
+use crate::body::{Act, OUTSIDE, field::BodyField, number};
 use medproof_core::{
     encoding::{DecodeError, Reader},
     event::EventKind,
@@ -58,10 +58,16 @@ impl BodyField for TriggerSet {
     }
 }
 
+/// Returns the trigger whose contracts an event of `kind` runs. A shipment out of the network counts as a shipment.
+pub fn trigger_of(kind: EventKind) -> Option<EventKind> {
+    if kind == number::SHIP_OUTSIDE { Some(number::SHIP) } else { TRIGGERS.contains(&kind).then_some(kind) }
+}
+
 /// Returns the consignee of a shipment, or the other party of a trade step.
 pub const fn counterparty(act: &Act) -> Option<MemberId> {
     match act {
         Act::Ship(fields) => Some(fields.consignee),
+        Act::ShipOutside(_) => Some(OUTSIDE),
         Act::Order(step)
         | Act::Confirmation(step)
         | Act::Sale(step)

@@ -3,7 +3,7 @@
 use super::governance::{Approval, require_approval};
 use crate::{
     body::{
-        EventBody,
+        EventBody, OUTSIDE,
         field::{fields, words},
     },
     context::{ExecutionContext, REGULATOR},
@@ -97,7 +97,8 @@ pub(crate) fn admit(
     fields: &MemberAdmit,
 ) -> Result<(), ExecutionError> {
     let path = context.paths.member(fields.member);
-    require(context.member_at(&path)?.is_none(), Rule::MemberPresent)?;
+    let is_reserved = fields.member == OUTSIDE && context.rules_version()? >= 5;
+    require(!is_reserved && context.member_at(&path)?.is_none(), Rule::MemberPresent)?;
     require_roles(fields.roles)?;
     let number = KeyNumber(1);
     let registration = fields.key.check_registration(context.chain_id, fields.member, number, &fields.key_signature);

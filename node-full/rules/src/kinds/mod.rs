@@ -10,6 +10,7 @@ pub(crate) mod lots;
 pub(crate) mod members;
 pub(crate) mod movement;
 pub(crate) mod outcome;
+pub(crate) mod outside;
 pub(crate) mod ownership;
 pub(crate) mod packs;
 pub(crate) mod products;

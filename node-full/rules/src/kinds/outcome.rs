@@ -300,8 +300,13 @@ fn is_handed_over(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> R
     Ok(body.documents.contains(&HANDED_OVER) && context.rules_version()? >= 5)
 }
 
-/// Takes the item off the market in a way that can be undone at the same site.
+/// Takes the item off the market in a way that can be undone at the same site. A pack that was handed over under a hold
+/// keeps the hold instead, so that its patient is warned.
 fn decommission(context: &ExecutionContext<'_, '_>, item: &mut ItemWorkingCopy, site: SiteId) {
+    if let (Some(PriorState::Held { holds, .. }), StateTransition::Becomes(state)) = (item.prior, item.cell) {
+        item.prior = Some(PriorState::Held { state: state.into(), holds });
+        return;
+    }
     context.save_undo(item, site);
     if let StateTransition::Becomes(state) = item.cell {
         // Reset `since` even if the state is unchanged, so that each partial dispense restarts the undo period.

@@ -6,7 +6,7 @@
 use super::{
     lots::{self, LotRelease},
     movement::ReturnReason,
-    ownership,
+    outside, ownership,
     packs::{self, PackRegister},
     products,
     reports::RecallReports,
@@ -40,7 +40,7 @@ fields! {
 }
 
 fields! {
-    /// The return of recorded packs to a supplier that is not a member.
+    /// The return of packs to a supplier that is not a member.
     ReturnOutside {
         /// The reason.
         reason: ReturnReason,
@@ -177,6 +177,7 @@ fn record_again(
 }
 
 /// Takes recorded packs off the ledger. An opened or quarantined pack is also emptied, so nobody can record it again.
+/// From rules version 5 on it also returns a member's packs, which another member may then receive.
 pub(crate) fn return_outside(
     context: &mut ExecutionContext<'_, '_>,
     fields: &ReturnOutside,
@@ -184,14 +185,18 @@ pub(crate) fn return_outside(
     let check = ItemRequirements::new(ItemColumn::Return, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
         let ItemLeaf::Pack { leaf, .. } = &item.leaf else { return refuse(Rule::EventBody) };
-        require(context.is_recorded_lot(&leaf.lot.path(&item.path))?, Rule::ProductOwned)?;
+        let is_recorded = context.is_recorded_lot(&leaf.lot.path(&item.path))?;
+        require(is_recorded || outside::is_open(context)?, Rule::ProductOwned)?;
         if hold::underlying_state(item.state, item.prior) == State::InTransit.into() {
             return item.refuse_state(State::InTransit);
         }
+        item.prior = None;
         if item.state != State::Active.into() {
             item.set_quantity(0);
+        } else if !is_recorded {
+            outside::send(context, item);
+            return Ok(());
         }
-        item.prior = None;
         item.set_state(State::Exported, context.today);
         Ok(())
     })
