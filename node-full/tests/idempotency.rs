@@ -58,6 +58,7 @@ fn pack_requests() -> Vec<TestRequest> {
     vec![
         one("/v1/packs/ship", &to_me, 0),
         one("/v1/packs/ship-cancel", "", 0),
+        one("/v1/packs/ship-outside", "", 0),
         one("/v1/packs/ship", &to_me, 1),
         one("/v1/packs/receive", "", 1),
         one("/v1/packs/return", &to_me, 2),
@@ -376,6 +377,7 @@ async fn partner_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let at = |row, uri: &str, body: Value| TestRequest { uri: uri.into(), ..json_request(row, "", body) };
     vec![
         at("/v1/orders/{order}/invoices", "/v1/orders/P1/invoices", json!({ "number": "I1", "lines": lines })),
+        at("/v1/orders/{order}/credit-notes", "/v1/orders/P1/credit-notes", json!({ "number": "C1", "lines": lines })),
         at("/v1/contract-proposals/{number}/accept", "/v1/contract-proposals/1/accept", json!({})),
         at("/v1/contract-proposals/{number}/decline", "/v1/contract-proposals/2/decline", json!({})),
     ]

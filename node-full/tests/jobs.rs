@@ -367,3 +367,35 @@ async fn concurrent_receipts_on_all_routes_fill_an_order_once() {
     assert_eq!(received(&node).await, json!([[3]]));
     assert_eq!(get(&node, ME, "/v1/stock/journal").await["entries"].as_array().unwrap().len(), 4);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_missing_pack_stays_blocked_after_a_crash_in_the_undo_of_its_late_entry() {
+    let node = stocked(2).await;
+    let happened = medproof_basics::clock::format_time(node.node.clock().now());
+    post(&node, ME, "/v1/stocktakes", json!({})).await;
+    post(&node, ME, "/v1/stocktakes/1/count", json!({ "scans": [scan(0)] })).await;
+    post(&node, ME, "/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    let body = json!({ "resourceType": "Patient", "name": [{ "text": "Example" }] }).to_string();
+    let created = node.call("POST", "/fhir/Patient", Some(&token(&node, ME)), &body).await;
+    let patient = created.headers["location"].to_str().unwrap().split('/').nth(3);
+    let state = async |node: &TestNode| {
+        let held = fields(&get(node, ME, "/v1/stock/quarantine").await["packs"], &["serial", "next"]);
+        json!({ "held": held, "stock": stock(node).await })
+    };
+    let missing = state(&node).await;
+    let late = format!("/v1/dispensings?late_reason=Outage&happened_at={happened}");
+    let done = post(&node, ME, &late, json!({ "patient": patient, "code": scan(1) })).await;
+    let undo = json!({ "dispensing": done["id"], "code": scan(1) });
+    assert_eq!(crash_after_each_write(&node, "/v1/dispensings/undo", undo, state).await, missing);
+
+    // The node must also block the pack until the job has run.
+    let paper = json!({ "patient": patient, "code": scan(1) });
+    for image in crash_images(&node, &late, paper).await {
+        let mut copy = TestNode::opened(image, Clock::wall(), &unlimited());
+        copy.start_consensus().await;
+        let response =
+            copy.call("POST", "/v1/packs/dispense", Some(&token(&copy, ME)), &json!([scan(1)]).to_string()).await;
+        assert!(response.status.is_client_error(), "{}", response.text());
+        copy.stop_consensus().await;
+    }
+}

@@ -140,7 +140,7 @@ fn nodes_upgrade_one_after_another_under_load() {
     let (load, nodes) = (LoadGenerator::start(&net), net.nodes.clone());
     for node in &nodes {
         if node.number == 4 {
-            approve_rules(&nodes[..3]);
+            approve_rules(&nodes[..3], 2);
             wait_for_progress(&nodes[0]);
             nodes[0].wait_for_output("status", "has not reported yet");
             // Node 4 still runs the old version, so it cannot follow the new rules or finish its current request. Kill
@@ -162,8 +162,43 @@ fn nodes_upgrade_one_after_another_under_load() {
     );
 }
 
-fn approve_rules(validators: &[NodeHandle]) {
-    validators[0].json("parameters change --rules-version 2 --for-approval rules.json");
+/// Runs only when `cargo xtask faults upgrade` has built the last release and set `MEDPROOF_LAST_RELEASE`.
+#[test]
+fn the_last_release_exchanges_orders_and_invoices_with_this_one() {
+    let Some(released) = std::env::var_os("MEDPROOF_LAST_RELEASE").map(PathBuf::from) else {
+        return report::skipped("`cargo xtask faults upgrade` runs it");
+    };
+    let mut net = Testnet::start_with(1, 1, &[format!("--program={}", released.display())]);
+    approve_rules(&net.nodes[..1], 4);
+    net.send_command("upgrade 2");
+    let text = |node: &NodeHandle, path: &str| String::from_utf8(node.get(path).unwrap_or_default().1).unwrap();
+    for (buyer, seller) in [(&net.nodes[0], &net.nodes[1]), (&net.nodes[1], &net.nodes[0])] {
+        assert_eq!(seller.json("parameters show")["rules_version"], 4);
+        let number = format!("PO-{}", buyer.number);
+        let lines = serde_json::json!([{ "product": seller.product(), "quantity": 2, "price": "12.50" }]);
+        let order = serde_json::json!({ "number": number, "supplier": { "member": seller.number }, "currency": "CNY", "lines": lines });
+        buyer.record("/v1/purchase-orders", "order", &order);
+        seller.wait_for_output(&format!("order show {number}"), "Total: 25.00 CNY");
+        let line = format!("--line {}=2", seller.product());
+        seller.json(&format!("order invoice {number} --number I-1 {line}"));
+        let invoices = format!("/v1/orders/{number}/invoices");
+        wait_until("the buyer has the invoice", || text(buyer, &invoices).contains(r#""total":"25.00""#));
+        if seller.number == 2 {
+            seller.json(&format!("order credit {number} --number C-1 {line}"));
+            seller.json(&format!("order invoice {number} --number I-2 {line}"));
+            wait_until("the buyer has the next invoice", || text(buyer, &invoices).contains("I-2"));
+            assert!(!text(buyer, &invoices).contains("C-1"));
+        }
+        assert!(
+            text(buyer, "/openapi.json").contains("credit-notes")
+                != text(seller, "/openapi.json").contains("credit-notes")
+        );
+    }
+    println!("fault\tupgrade\torders and invoices between two releases\t2");
+}
+
+fn approve_rules(validators: &[NodeHandle], version: u32) {
+    validators[0].json(&format!("parameters change --rules-version {version} --for-approval rules.json"));
     for validator in validators {
         validator.json("approval sign rules.json");
     }

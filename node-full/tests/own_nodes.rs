@@ -35,11 +35,12 @@ fn a_recall_is_followed_to_its_end_although_a_holder_was_cut_off() {
     assert!(row()["collection"].is_null());
 
     net.send_command("mend 2");
-    wait_until("the free pack has left the stock", || row()["packs"]["dispensed"] == 1);
-    regulator.json(&format!("pack unlock {} --as regulator", hospital.scan("A2")));
-    wait_until("the locked pack follows", || {
+    wait_until("both packs have left the stock", || {
         row()["packs"]["dispensed"] == 2 && row()["collection"]["uncollected"] == 1
     });
+    let checked = hospital.call(&format!("query {} --purpose holder --json", hospital.scan("A2")));
+    assert!(String::from_utf8(checked.stdout).unwrap().contains("state.locked-pack"));
+    regulator.json(&format!("pack unlock {} --as regulator", hospital.scan("A2")));
     hospital.json(&format!("pack quarantine {}", hospital.scan("A3")));
     hospital.json(&format!("recall complete {batch} --confirmed"));
     regulator.wait_for_output(&format!("recall close {batch}"), "The regulator closed");
@@ -54,13 +55,16 @@ fn a_recall_is_followed_to_its_end_although_a_holder_was_cut_off() {
 fn a_recall_and_a_hold_from_an_outage_are_recorded_afterwards() {
     let mut net = start();
     let [validator, maker, other] = [0, 1, 2].map(|at| net.nodes[at].clone());
-    maker.record("/v1/packs/register", "packs", &maker.packs(&["A1".into()]));
+    for node in [&maker, &other] {
+        node.record("/v1/packs/register", "packs", &node.packs(&["A1".into()]));
+    }
     net.send_command("stop 1");
     let recalled = maker.output(&format!("recall add --product {} --lot L1 --yes", maker.product()));
     assert!(recalled.contains("do not enter it again"), "{recalled}");
     assert!(!maker.call(&format!("pack dispense {}", maker.scan("A1"))).status.success());
     let held = other.output(&format!("recall add --measure quarantine --product {} --lot L1 --yes", other.product()));
     assert!(held.contains("not in force yet"), "{held}");
+    assert!(!other.call(&format!("pack dispense {}", other.scan("A1"))).status.success());
     for command in ["kill 2", "start 2", "start 1"] {
         net.send_command(command);
     }
@@ -84,4 +88,23 @@ fn every_step_of_a_trade_reaches_only_the_other_party() {
         follows = Some(trade);
     }
     assert!(!text(&net.nodes[0], "/v1/orders").contains("Private"));
+}
+
+#[test]
+fn a_maker_locks_its_delivered_pack() {
+    let net = start();
+    let [maker, hospital] = [&net.nodes[0], &net.nodes[1]];
+    let scans = json!([maker.scan("A1")]);
+    maker.record("/v1/packs/register", "packs", &maker.packs(&["A1".into()]));
+    maker.record("/v1/packs/ship?consignee=2", "ship", &scans);
+    let catch_up = || wait_until("the hospital has caught up", || hospital.height() >= maker.height());
+    catch_up();
+    hospital.record("/v1/packs/receive", "receive", &scans);
+    let dispense = format!("pack dispense {}", maker.scan("A1"));
+    maker.json(&format!("pack lock {} --as issuer", maker.scan("A1")));
+    catch_up();
+    assert!(!hospital.call(&dispense).status.success());
+    maker.json(&format!("pack unlock {} --as issuer", maker.scan("A1")));
+    catch_up();
+    hospital.json(&dispense);
 }

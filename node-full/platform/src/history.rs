@@ -151,11 +151,42 @@ pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, positi
     })
 }
 
-/// Returns true if the item's last journey before `end` was a return.
-pub fn is_returned(index: &LedgerIndex<'_>, item: &Path, end: LeafIndex) -> Result<bool> {
+/// Returns the log index and the kind of the last event before `end` that sent the item away.
+pub fn last_journey(index: &LedgerIndex<'_>, item: &Path, end: LeafIndex) -> Result<Option<(LeafIndex, EventKind)>> {
     let steps = index.custody(item)?;
-    let mut kinds = steps.iter().filter(|(at, _)| at.0 < end.0).map(|(_, step)| step.entry().kind);
-    Ok(kinds.rfind(|kind| matches!(*kind, number::SHIP | number::RETURN)) == Some(number::RETURN))
+    let mut kinds = steps.iter().filter(|(at, _)| at.0 < end.0).map(|(at, step)| (*at, step.entry().kind));
+    Ok(kinds.rfind(|(_, kind)| is_sending(*kind)))
+}
+
+/// Returns true for the kinds with which a holder sends goods away.
+pub const fn is_sending(kind: EventKind) -> bool {
+    matches!(kind, number::SHIP | number::SHIP_OUTSIDE | number::RETURN | number::RETURN_OUTSIDE)
+}
+
+/// Returns true if the item's last journey before `end` was a return to a member.
+pub fn is_returned(index: &LedgerIndex<'_>, item: &Path, end: LeafIndex) -> Result<bool> {
+    Ok(last_journey(index, item, end)?.is_some_and(|(_, kind)| kind == number::RETURN))
+}
+
+/// Lists the log indexes of the receipts with which a pack has come back into the network, oldest first.
+pub fn receipts_from_outside(index: &LedgerIndex<'_>, pack: &Path) -> Result<Vec<LeafIndex>> {
+    let mut receipts = Vec::new();
+    let mut is_outside = false;
+    for (at, step) in index.custody(pack)? {
+        let kind = step.entry().kind;
+        if kind == number::RECEIVE && (is_outside || is_from_outside_case(index, &step)?) {
+            receipts.push(at);
+        }
+        if is_sending(kind) || matches!(kind, number::RECEIVE | number::SHIP_CANCEL | number::PACK_RECORD) {
+            is_outside = matches!(kind, number::SHIP_OUTSIDE | number::RETURN_OUTSIDE);
+        }
+    }
+    Ok(receipts)
+}
+
+fn is_from_outside_case(index: &LedgerIndex<'_>, step: &CustodyStep) -> Result<bool> {
+    let CustodyStep::Unit(case, ..) = step else { return Ok(false) };
+    Ok(last_journey(index, case, LeafIndex(u64::MAX))?.is_some_and(|(_, kind)| kind == number::SHIP_OUTSIDE))
 }
 
 /// Returns the state that a pack has once its holds are lifted.

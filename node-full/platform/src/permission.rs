@@ -73,7 +73,7 @@ pub const fn for_event(kind: EventKind) -> Option<Permission> {
         number::LOT_RECALL | number::LOT_LIFT => Permission::staff(&[Qa, Regulator]),
         number::TAKE_BACK => Permission::staff(&[Qa, GoodsIn, Machine]),
         number::PACK_REGISTER => Permission::staff(&[Qa, GoodsIn, Machine]).members(ISSUERS),
-        number::AGGREGATE | number::SHIP | number::SHIP_CANCEL => {
+        number::AGGREGATE | number::SHIP | number::SHIP_OUTSIDE | number::SHIP_CANCEL => {
             Permission::staff(&[GoodsIn, Machine]).members(SUPPLY_CHAIN)
         }
         number::DISAGGREGATE
@@ -139,7 +139,7 @@ pub const REGULATE: Permission = Permission::staff(&[Regulator]).members(&[Role:
 pub const CORRECT_LOT: Permission = Permission::staff(&[Pharmacist, Qa, Regulator, Machine]);
 
 /// Permission to enter a recall notice.
-pub const ENTER_NOTICE: Permission = Permission::staff(&[Pharmacist, Qa]).members(CARE_PROVIDERS);
+pub const ENTER_NOTICE: Permission = Permission::staff(&[Pharmacist, Qa]).members(RECORDERS);
 
 /// Permission to work on recall letters. Each kind of letter needs its own permission too.
 pub const HANDLE_LETTERS: Permission = Permission::staff(&[Pharmacist, Qa, Regulator]);

@@ -59,6 +59,14 @@ impl Cursor {
         self.table.get(rows, &self.key())
     }
 
+    /// Makes a projection that has never run skip the entries before `position`.
+    pub fn start_at(self, node: &Node, position: u64) -> Result {
+        if self.get(&node.view())?.is_some() {
+            return Ok(());
+        }
+        node.db().write(self.scope, |tx| self.table.insert(tx, &self.key(), &position))
+    }
+
     fn key(self) -> Vec<u8> {
         self.member.map(|member| member.encoded()).unwrap_or_default()
     }

@@ -25,13 +25,15 @@ use medproof_pharmacy::{
     },
     queries::{explorer::service::hashes, stock::unwitnessed},
     workflows::{
+        dispensing::service::late_pack::MissingAgain, packs::service::returned::ReturnInspection, reports::forwarding,
+    },
+    workflows::{
         dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents,
         recalls::service::{alerts::HospitalAlerts, responses, review},
         stocktakes::service::booking,
     },
-    workflows::{packs::service::returned::ReturnInspection, reports::forwarding},
 };
 use medproof_platform::{
     api::problem::Problem,
@@ -90,6 +92,7 @@ impl Services {
         let audit = Arc::new(AuditLog::open(Arc::clone(&rows))?);
         notices::migrate(&node)?;
         suspects::service::migrate(&node)?;
+        ReturnInspection::start(&node)?;
         let records = PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone());
         records.set_time_zone(node.time_zone().clone());
         Ok(Self {
@@ -279,8 +282,10 @@ impl Services {
         let reversals = medproof_pharmacy::workflows::corrections::scanned::LineReversal(self.submitter());
         let handed_over = HandedOver(self.submitter());
         let returns = ReturnInspection(self.submitter());
+        let missing = MissingAgain(self.submitter());
         tokio::join!(
-            job::resume_all(db, &returns),
+            returns.resume(),
+            job::resume_all(db, &missing),
             job::resume_all(db, &handed_over),
             job::resume_all(db, &reversals),
             job::resume_all(db, &receiving),

@@ -11,7 +11,7 @@ use super::{
 };
 use clap::{Args, ValueEnum};
 use medproof_basics::{
-    clock::Clock,
+    clock::{Clock, format_day},
     code::Code,
     error::NodeError,
     folder,
@@ -21,6 +21,7 @@ use medproof_core::{
     anchor::Anchor,
     encoding::Message,
     event::EventKind,
+    identity::Day,
     plain::{Client, Policy, Reading, Recalled, Settled, Verdict, message_from_text, scan_codes},
     scan::{ParseMode, parse},
     verdict::codes::{NOT_RECORDED, READ_AS, UNKNOWN_PRODUCT},
@@ -28,11 +29,8 @@ use medproof_core::{
 use medproof_epcis::case_number;
 use medproof_ledger::anchors;
 use medproof_server::{
-    epcis::service::capture::EventCommitmentProof,
-    events::service::outbox,
-    http::path_segment,
-    packs::types::VerdictList,
-    public::types::proof::{PublicLogEntry, Timeline},
+    epcis::service::capture::EventCommitmentProof, events::service::outbox, http::path_segment,
+    packs::types::VerdictList, public::types::proof::Timeline,
 };
 use serde_json::{Value, json};
 use std::{
@@ -151,8 +149,17 @@ impl QueryCommand {
         }));
         // An unregistered code has no timeline.
         let timeline = node.get("/v1/timeline", &[("code", code)]).ok();
-        let steps = timeline.as_ref().map(typed::<Timeline>).transpose()?.into_iter().flat_map(|found| found.steps);
-        let rows: Vec<_> = steps.map(|step| step_cells(&context.output, step.entry_view)).collect();
+        let steps = timeline.as_ref().map(typed::<Timeline>).transpose()?.map_or_else(Vec::new, |found| found.steps);
+        // Only a bundle also has the events of the cases that the item was in.
+        let unfolded = steps.iter().any(|step| step.unit.is_some()).then(|| {
+            let bundle = node.get_bytes("/v1/bundles", &[("code", code), ("have", &have.to_string())], BUNDLE).ok()?;
+            client.verify_bundle(code, &bundle, now, &policy).ok()?.timeline
+        });
+        let events: Vec<_> = match unfolded.flatten() {
+            Some(events) => events.iter().map(|it| (format_day(Day(it.day)), it.kind, it.role)).collect(),
+            None => steps.into_iter().map(|step| step.entry_view).map(|it| (it.day, it.kind, it.role)).collect(),
+        };
+        let rows: Vec<_> = events.into_iter().map(|event| step_cells(&context.output, event)).collect();
         if !rows.is_empty() {
             answer.lines.extend(table(&context.output, "columns.timeline", rows));
         }
@@ -375,10 +382,11 @@ fn exit_code(overall: &str) -> u8 {
     }
 }
 
-fn step_cells(output: &Printer, entry: PublicLogEntry) -> [String; 3] {
+fn step_cells(output: &Printer, (day, kind, role): (String, u16, u8)) -> [String; 3] {
     let title = |code: String| output.title(&OutputMessage::new(code));
-    [entry.day, title(kind_code(&entry.kind.to_string())), title(format!("role.{}", entry.role))]
+    [day, title(kind_code(&kind.to_string())), title(format!("role.{role}"))]
 }
 
+const BUNDLE: &str = "application/vnd.medproof.bundle";
 const NOTICE: &str = "application/vnd.medproof.notice";
 pub(super) const PROOF: &str = "application/vnd.medproof.proof";

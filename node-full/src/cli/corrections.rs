@@ -75,6 +75,7 @@ impl ChangeMedicineArgs {
 
     /// Takes the medicine over with the recorded details, or with those that were given.
     pub(crate) fn take_over(self, context: &CommandContext) -> Result<CommandOutput> {
+        context.output.note(&context.output.phrase("note.take-over", &[]));
         self.send(context, "/v1/medicines/take-over", "done.medicine-take-over")
     }
 

@@ -14,6 +14,7 @@ use medproof_basics::{
     messages::Language,
 };
 use medproof_ledger::{genesis_file::GenesisFile, network_file::NetworkConfigFile, node::validator_key};
+use medproof_rules::body::OUTSIDE;
 use medproof_server::{
     contracts::types::ContractList,
     medicines::types::MedicineSearchResults,
@@ -45,6 +46,7 @@ impl<'a> DisplayNameResolver<'a> {
         let output = &self.context.output;
         match self.members.get_or_init(|| self.member_names()).get(&number) {
             Some(name) => output.phrase("label.member", &[("name", name), ("number", &number)]),
+            None if number == OUTSIDE.0 => output.phrase("label.outside", &[]),
             None => output.phrase("label.member-number", &[("number", &number)]),
         }
     }

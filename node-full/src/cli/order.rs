@@ -11,8 +11,8 @@ use clap::{ArgGroup, Args};
 use medproof_basics::text::printable_name;
 use medproof_pharmacy::domain::trade::types::orders::{NewOrder, PurchaseOrder, ShippedBatches};
 use medproof_server::trade::types::orders::{
-    CancelOrderRequest, NewInvoice, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList, OrderLine,
-    OrderMatch, OrderNote, OrderStatus, PurchaseOrderPage, Supplier,
+    CancelOrderRequest, CreditNoteList, NewInvoice, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList,
+    OrderLine, OrderMatch, OrderNote, OrderStatus, PurchaseOrderPage, Supplier,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -50,6 +50,19 @@ pub(crate) struct InvoiceArgs {
     #[arg(long)]
     number: String,
     /// A line, as CODE=QUANTITY@PRICE; defaults to the packs shipped and not yet invoiced. Repeatable.
+    #[arg(long = "line", value_name = "LINE")]
+    lines: Vec<String>,
+}
+
+/// The options of a credit note.
+#[derive(Debug, Args)]
+pub(crate) struct CreditNoteArgs {
+    /// The order's number or ID.
+    order: String,
+    /// The credit note's number.
+    #[arg(long)]
+    number: String,
+    /// A line, as CODE=QUANTITY; defaults to the invoiced packs that were returned. Repeatable.
     #[arg(long = "line", value_name = "LINE")]
     lines: Vec<String>,
 }
@@ -100,9 +113,20 @@ impl NewOrderArgs {
 
 impl InvoiceArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        self.issue(context, node, INVOICES)
+    }
+
+    fn issue(self, context: &CommandContext, node: &NodeClient, (list, title): (&str, &str)) -> Result<CommandOutput> {
         let lines = Some(parse_lines(&context.output, &self.lines)?).filter(|lines| !lines.is_empty());
-        let view = node.post(&invoices_path(&self.order), &[], &NewInvoice { number: self.number, lines })?;
-        Ok(CommandOutput::lines(invoice_lines(context, &typed(&view)?), view))
+        let view = node.post(&billing_path(&self.order, list), &[], &NewInvoice { number: self.number, lines })?;
+        Ok(CommandOutput::lines(invoice_lines(context, title, &typed(&view)?), view))
+    }
+}
+
+impl CreditNoteArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let Self { order, number, lines } = self;
+        InvoiceArgs { order, number, lines }.issue(context, node, CREDIT_NOTES)
     }
 }
 
@@ -199,10 +223,15 @@ pub(super) fn cancel(
 }
 
 pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
-    let view = node.get(&invoices_path(order), &[])?;
+    let mut view = node.get(&billing_path(order, INVOICES.0), &[])?;
     let OrderInvoiceList { invoices } = typed(&view)?;
-    let mut lines = invoices.iter().map(|it| invoice_lines(context, it)).collect::<Vec<_>>().join(&String::new());
+    let CreditNoteList { credit_notes, .. } = typed(&node.get(&billing_path(order, CREDIT_NOTES.0), &[])?)?;
+    let all = invoices.iter().map(|it| (INVOICES.1, it)).chain(credit_notes.iter().map(|it| (CREDIT_NOTES.1, it)));
+    let mut lines = all.map(|(title, it)| invoice_lines(context, title, it)).collect::<Vec<_>>().join(&String::new());
     lines.extend(invoices.is_empty().then(|| context.output.phrase("word.no-rows", &[])));
+    if let Some(fields) = view.as_object_mut() {
+        fields.insert("credit_notes".into(), serde_json::json!(credit_notes));
+    }
     Ok(CommandOutput::lines(lines, view))
 }
 
@@ -244,13 +273,13 @@ fn order_output(context: &CommandContext, response: Value) -> Result<CommandOutp
     Ok(CommandOutput::lines(lines, response))
 }
 
-fn invoice_lines(context: &CommandContext, invoice: &OrderInvoice) -> Vec<String> {
+fn invoice_lines(context: &CommandContext, title: &str, invoice: &OrderInvoice) -> Vec<String> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let row = |line: &NewOrderLine| {
         let product = labels.product(line.product.strip_prefix("1:").unwrap_or(&line.product));
         [product, line.quantity.to_string(), line.price.clone().unwrap_or_default()]
     };
-    let mut lines = vec![output.phrase("order.invoice", &[("number", &invoice.number), ("day", &invoice.day)])];
+    let mut lines = vec![output.phrase(title, &[("number", &invoice.number), ("day", &invoice.day)])];
     lines.extend(table(output, "columns.invoice-lines", invoice.lines.iter().map(row)));
     lines.extend(total_line(output, invoice.total.as_deref(), invoice.currency.as_deref()));
     lines.push(output.phrase("order.id", &[("id", &invoice.id)]));
@@ -316,8 +345,8 @@ pub(super) fn order_path(order: &str) -> String {
     format!("{ORDERS_PATH}/{}", encoded(order))
 }
 
-fn invoices_path(order: &str) -> String {
-    format!("/v1/orders/{}/invoices", encoded(order))
+fn billing_path(order: &str, list: &str) -> String {
+    format!("/v1/orders/{}/{list}", encoded(order))
 }
 
 /// Percent-encodes an order's number, because it can contain slashes, dots or Chinese characters.
@@ -327,6 +356,9 @@ fn encoded(order: &str) -> String {
     order.bytes().map(encode).collect()
 }
 
+/// The last part of the path, and the phrase that heads each document.
+const INVOICES: (&str, &str) = ("invoices", "order.invoice");
+const CREDIT_NOTES: (&str, &str) = ("credit-notes", "order.credit-note");
 const SHIPMENTS_PATH: &str = "/v1/stock/shipments";
 const ORDERS_PATH: &str = "/v1/purchase-orders";
 

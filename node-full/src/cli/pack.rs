@@ -62,7 +62,18 @@ pub(crate) enum PackCommand {
         #[command(flatten)]
         args: PackActionArgs,
     },
-    /// Return recorded packs to a supplier that is not a member.
+    /// Ship packs or cases to a company that is not a member; any member can then receive the packs.
+    ShipOutside {
+        /// The customer's name.
+        #[arg(long)]
+        customer: Option<String>,
+        /// The number of the delivery note.
+        #[arg(long)]
+        delivery_note: Option<String>,
+        #[command(flatten)]
+        args: PackActionArgs,
+    },
+    /// Return packs to a supplier that is not a member.
     ReturnOutside {
         /// The supplier's name; it need not be a member.
         #[arg(long)]
@@ -221,6 +232,10 @@ impl PackCommand {
             Self::Register(register) => return register.perform(context),
             Self::Readings(readings) => return readings.perform(context),
             Self::Ship { to, trade, order, args } => ("ship", order.added_to(shipment_params(to, trade)), args),
+            Self::ShipOutside { customer, delivery_note, args } => {
+                let papers = [optional_param("customer", customer), optional_param("delivery_note", delivery_note)];
+                ("ship-outside", papers.concat(), args)
+            }
             Self::ShipCancel(args) => ("ship-cancel", Vec::new(), args),
             Self::Return { to, reason, trade, args } => (
                 "return",

@@ -31,6 +31,9 @@ pub(crate) struct ReceiptCorrectionArgs {
     /// Take the receipt off its order, which then expects the goods again.
     #[arg(long)]
     without_order: bool,
+    /// Put the receipt on the order that its goods were for.
+    #[arg(long)]
+    order: Option<String>,
     /// The line to correct, as `goods-in show` numbers it.
     #[arg(long, value_name = "NUMBER", requires = "values")]
     line: Option<usize>,
@@ -64,7 +67,7 @@ impl ReceiptCorrectionArgs {
         });
         let body = json!({
             "reason": self.reason, "reverse": self.reverse, "supplier": self.supplier,
-            "without_order": self.without_order, "lines": line.as_slice(),
+            "without_order": self.without_order, "order": self.order, "lines": line.as_slice(),
         });
         Ok(describe(context, &typed(&node.post(&format!("/v1/goods-in/{}/correct", self.number), &[], &body)?)?))
     }
@@ -99,8 +102,17 @@ fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
     lines.extend(table(output, "columns.receipt-lines", rows));
     let changes = receipt.corrections.iter().flat_map(|it| {
         let lines = it.lines.iter().map(|pair| pair.each_ref().map(|line| cells(line).join(" · ")));
-        let pairs =
-            it.supplier.clone().into_iter().chain(it.order.clone().map(|order| [order, "–".into()])).chain(lines);
+        let pairs = it
+            .supplier
+            .clone()
+            .into_iter()
+            .chain(
+                it.order
+                    .as_ref()
+                    .or(it.new_order.as_ref())
+                    .map(|_| [&it.order, &it.new_order].map(|order| order.clone().unwrap_or_else(|| "–".into()))),
+            )
+            .chain(lines);
         pairs.map(|[before, after]| [local_time_ms(it.time_ms), it.staff.clone(), it.reason.clone(), before, after])
     });
     if !receipt.corrections.is_empty() {

@@ -44,7 +44,9 @@ pub(crate) enum OrderCommand {
     },
     /// Issue an invoice for an order, as its seller.
     Invoice(InvoiceArgs),
-    /// Show an order's invoices.
+    /// Issue a credit note for invoiced packs, as the order's seller.
+    Credit(order::CreditNoteArgs),
+    /// Show an order's invoices and credit notes.
     Invoices {
         /// The order's number or ID.
         order: String,
@@ -109,6 +111,7 @@ impl OrderCommand {
             Self::Cancel { order, reason } => order::cancel(context, &node, &order, reason),
             Self::Incoming => order::incoming(context, &node),
             Self::Invoice(args) => args.perform(context, &node),
+            Self::Credit(args) => args.perform(context, &node),
             Self::Invoices { order } => order::invoices(context, &node, &order),
             Self::List => {
                 let found = node.get("/v1/orders", &[])?;

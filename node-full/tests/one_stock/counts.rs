@@ -228,7 +228,71 @@ async fn a_late_paper_explains_a_missing_pack() {
         assert_eq!([stock("on_hand").await, stock("usable").await], [20, 10]);
     }
     staff.post(&path, with(paper, "quantity", units(4))).await;
-    assert_eq!(stock("usable").await, 10);
+    assert_eq!([stock("on_hand").await, stock("usable").await], [16, 10]);
+    let hold = json!({ "reason": "damaged", "lines": [{ "code": codes[1] }] });
+    staff.post("/v1/stock/holds", hold).await;
+    let holds = &staff.get("/v1/stock/quarantine").await["packs"][0]["holds"];
+    assert_eq!(crate::stock_balance::fields(holds, &["reason"]), json!([["missing"], ["damaged"]]));
+    staff.post("/v1/stocktakes/1/write-off", json!({ "reason": "Lost" })).await;
+    assert_eq!(stock("on_hand").await, 10);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_is_not_released_before_its_late_paper_is_written_off() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = staff.receive_boxes(1, "Examplol", 1).await;
+    let path = as_of_now(&node, DISPENSE);
+    staff.post("/v1/packs/quarantine", json!(codes)).await;
+    staff.post(&path, json!({ "patient": staff.patient().await, "code": codes[0] })).await;
+    assert!(staff.send("/v1/packs/release", &json!(codes)).await.text().contains("Write those units off"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_that_is_reversed_and_entered_again_keeps_its_holds() {
+    for (held, lot, note, usable) in [
+        (Some(3), "A1", "D1", 70),
+        (Some(3), "A1", "D2", 70),
+        (Some(3), "Z9", "D1", 70),
+        (None, "Z9", "D1", 0),
+        (None, "Z9", "D2", 100),
+    ] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let receive = async |lot: &str, note: &str| {
+            let line = json!({ "code": super::batch_code(&gtin(1), lot), "quantity": 10, "medicine": super::tablets("Examplol") });
+            staff.post("/v1/goods-in", json!({ "delivery_note": note, "lines": [line] })).await;
+        };
+        receive("A1", "D1").await;
+        let lines = json!([{ "product": gtin(1), "lot": "A1", "quantity": held }]);
+        staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": lines })).await;
+        staff.post("/v1/goods-in/1/correct", json!({ "reverse": true, "reason": "Wrong entry" })).await;
+        receive(lot, note).await;
+        assert_eq!(on_hand_and_usable(staff).await, [100, usable], "{held:?} {lot} {note}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_typo_in_the_opening_stock_does_not_mix_it_with_a_delivery() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let list = format!(
+        "GTIN,Name,Manufacturer,Pack size,Lot,Expiry,Quantity\n{},Examplol,Outside Pharma,10 tablets,A1,{},50\n",
+        gtin(1),
+        medproof_tests::calendar::expiry_date()
+    );
+    assert!(staff.send_bytes("/v1/import", "text/csv", list.into_bytes()).await.status.is_success());
+    staff
+        .post(
+            DISPENSE,
+            json!({ "patient": staff.patient().await, "code": super::batch_code(&gtin(1), "A1"), "amount": 1 }),
+        )
+        .await;
+    staff.post("/v1/goods-in/1/correct", json!({ "lines": [{ "line": 1, "quantity": 40 }], "reason": "Typo" })).await;
+    let line = json!({ "code": super::batch_code(&gtin(1), "Z9"), "quantity": 10 });
+    staff.post("/v1/goods-in", json!({ "delivery_note": "D1", "lines": [line] })).await;
+    staff.notice(&gtin(1), "Z9").await;
+    assert_eq!((on_hand_and_usable(staff).await, staff.affected(&gtin(1), "Z9").await), ([490, 390], [0, 0]));
 }
 
 #[tokio::test(flavor = "multi_thread")]

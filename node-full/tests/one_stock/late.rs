@@ -128,7 +128,7 @@ async fn a_held_pack_that_a_patient_has_is_never_dispensed_again() {
         staff.post("/v1/stock/holds", json!({ "reason": "quality", "lines": [line] })).await;
         assert_eq!(warnings(&staff.send(&path, &paper).await).contains("write-off-needed"), is_own_hold);
         if is_own_hold {
-            staff.post("/v1/packs/release", json!(codes)).await;
+            assert_eq!(staff.refusal("/v1/packs/release", json!(codes)).await, "node.stock.held");
             assert_eq!(staff.refusal(DISPENSE, paper).await, "node.stock.held");
             staff.post("/v1/packs/destroy", json!(codes)).await;
         }

@@ -22,12 +22,13 @@ pub(super) enum Effect {
 }
 
 /// The routes that the generated test tries with every kind of stock.
-pub(super) const TRIED: [(&str, Effect); 14] = [
+pub(super) const TRIED: [(&str, Effect); 15] = [
     ("/v1/dispensings", Effect::HandOut),
     ("/v1/packs/dispense", Effect::HandOut),
     ("/v1/packs/dispense-partly", Effect::HandOut),
     ("/v1/packs/ward-issue", Effect::HandOut),
     ("/v1/packs/ship", Effect::HandOut),
+    ("/v1/packs/ship-outside", Effect::HandOut),
     ("/v1/events", Effect::HandOut),
     ("/v1/stock/move", Effect::HandOut),
     ("/v1/goods-in", Effect::Receive),
@@ -82,7 +83,7 @@ pub(super) async fn try_route(staff: Staff<'_>, route: &str, stock: &Stock, posi
     let is_outside = !stock.is_of_member;
     let (path, body) = match route {
         "/v1/dispensings" => (route.to_owned(), stock.dispensing(position, units(1))),
-        "/v1/packs/dispense" => (route.to_owned(), json!([pack?])),
+        "/v1/packs/dispense" | "/v1/packs/ship-outside" => (route.to_owned(), json!([pack?])),
         "/v1/packs/dispense-partly" => (route.to_owned(), json!([{ "code": pack?, "amount": 1 }])),
         "/v1/packs/ward-issue" => (format!("{route}?ward=ICU"), json!([pack?])),
         "/v1/packs/ship" => (format!("{route}?consignee={OTHER_HOSPITAL}"), json!([pack?])),

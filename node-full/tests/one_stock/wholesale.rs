@@ -5,8 +5,11 @@ use super::{
     prescriptions::with, region, tablets,
 };
 use crate::{stock_balance::fields, test_node::TestNode};
+use medproof_basics::clock::format_time;
+use medproof_core::header::UnixMillis;
 use serde_json::{Value, json};
 
+const WHOLESALER: u32 = 9;
 const CASE: &str = "(00)095040000000000011";
 
 /// Buys six packs at 5, the last two of them in a case, and returns their codes.
@@ -179,4 +182,130 @@ async fn one_shipped_batch_is_not_received_as_the_other() {
     );
     buyer.post("/v1/packs/return-outside", json!([code])).await;
     assert_eq!(incoming(seller).await, json!([["B2", 3, 1]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_credit_note_takes_returned_packs_off_the_invoices() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let [invoices, credits] = ["invoices", "credit-notes"].map(|it| format!("/v1/orders/PO-1/{it}"));
+    let numbered = |number: &str| json!({ "number": number });
+    let lines =
+        |quantity: u32, price: Option<&str>| json!([{ "product": gtin(1), "quantity": quantity, "price": price }]);
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    seller.post(&invoices, with(numbered("I-0"), "lines", lines(4, Some("80")))).await;
+    assert_eq!(seller.post(&invoices, numbered("I-1")).await["total"], "48.00");
+    assert_eq!(seller.refusal(&credits, numbered("C-0")).await, "request.order.step");
+    seller.refusal(&credits, with(numbered("C-0"), "lines", lines(5, Some("80")))).await;
+    assert_eq!(seller.post(&credits, with(numbered("C-0"), "lines", lines(4, Some("80")))).await["total"], "320.00");
+    assert_eq!(seller.post(&invoices, numbered("I-2")).await["total"], "32.00");
+
+    buyer.post("/v1/stock/return", goods("A1", 5)).await;
+    buyer.refusal(&credits, numbered("C-1")).await;
+    seller.refusal(&credits, numbered("i-1")).await;
+    assert_eq!(seller.post(&credits, numbered("C-1")).await["total"], "40.00");
+    seller.post(TAKE_BACK, goods("A1", 5)).await;
+    seller.post(SHIP, goods("A1", 5)).await;
+    assert_eq!(seller.post(&invoices, numbered("I-3")).await["total"], "40.00");
+    let net = fields(&buyer.get(&credits).await["net_invoices"], &["number", "total"]);
+    assert_eq!(net, json!([["I-1", "40.00"], ["I-3", "40.00"]]));
+    assert_eq!(buyer.get(&invoices).await["invoices"].as_array().unwrap().len(), 4);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_sellers_contracts_check_counted_shipments_and_those_out_of_the_network() {
+    let node = region().await;
+    let [seller, _] = order_counted(&node).await;
+    let parameters = json!({ "products": [gtin(1)], "max_packs": 1 });
+    let codes = stock_up(seller).await;
+    seller.post("/v1/contracts", json!({ "code": "controlled-limit", "parameters": parameters })).await;
+    assert_eq!(seller.refusal(SHIP, goods("A1", 2)).await, "rules.contract.refused");
+    seller.post(SHIP, goods("A1", 1)).await;
+    assert_eq!(seller.refusal("/v1/packs/ship-outside", json!([CASE])).await, "rules.contract.refused");
+    seller.post("/v1/packs/ship-outside", json!([codes[0]])).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_faulty_return_that_a_document_receives_is_quarantined_too() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "8", json!([codes[0]])).await;
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}&reason=6"), json!([codes[0]])).await;
+    let event = json!({
+        "@context": "https://ref.gs1.org/standards/epcis/epcis-context.jsonld", "type": "ObjectEvent", "action": "OBSERVE",
+        "eventTime": format_time(UnixMillis(node.now_ms())), "eventTimeZoneOffset": "+00:00", "bizStep": "receiving",
+        "epcList": [format!("https://id.gs1.org/01/{}/21/S0", gtin(1))],
+    });
+    seller.post("/epcis/events", event).await;
+    node.app.services.resume_jobs().await;
+    assert_eq!(on_hand_and_usable(seller).await, [60, 50]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opened_return_reverses_only_its_units_of_its_own_sale() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "10", json!([codes[0]])).await;
+    sell(&node, "20", json!([codes[1]])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
+    buyer
+        .post(
+            "/v1/packs/dispense-partly",
+            json!([{ "code": codes[0], "amount": 8 }, { "code": codes[1], "amount": 5 }]),
+        )
+        .await;
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!(codes[..2])).await;
+    assert!(seller.amounts().await.ends_with(" 18"), "{}", seller.amounts().await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_wholesalers_notice_blocks_its_stock_and_warns_its_customers() {
+    let node = region().await;
+    let [wholesaler, hospital] = [WHOLESALER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(wholesaler).await;
+    wholesaler.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), json!([codes[0]])).await;
+    hospital.post("/v1/packs/receive", json!([codes[0]])).await;
+    let notice = wholesaler.notice(&gtin(1), "A1").await;
+    assert_eq!(on_hand_and_usable(wholesaler).await, [50, 0]);
+    assert_eq!(hospital.verdict(&codes[0], "dispenser").await["overall"], "warn");
+    wholesaler
+        .post(&format!("/v1/recalls/notices/{}/lift", notice["id"].as_str().unwrap()), json!({ "reason": "Cleared" }))
+        .await;
+    assert_eq!(on_hand_and_usable(wholesaler).await, [50, 50]);
+    assert_eq!(hospital.verdict(&codes[0], "dispenser").await["overall"], "ok");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_report_reaches_a_customer_whose_goods_were_on_the_road() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    seller.notice(&gtin(1), "A1").await;
+    assert_eq!(buyer.post("/v1/goods-in", goods("A1", 10)).await["warnings"], json!(["recall-reported"]));
+    assert!(!buyer.alerts("node.recall-reported").await.is_empty());
+    let paper = json!({ "patient": buyer.patient().await, "code": batch_code(&gtin(1), "A1"), "amount": 1 });
+    assert_eq!(buyer.post("/v1/dispensings", paper).await["warnings"], json!(["recall-reported"]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_that_came_before_its_shipment_is_put_on_its_order() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let mut delivery = with(goods("A1", 9), "order", Value::Null);
+    delivery["lines"].as_array_mut().unwrap().push(json!({ "code": pack_code(&gtin(1), "A1", "S1") }));
+    buyer.post("/v1/goods-in", delivery).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    let has_task = async || buyer.tasks().await.iter().any(|kind| kind == "receipt-without-order");
+    let correct = async |body: Value| buyer.post("/v1/goods-in/1/correct", body).await;
+    for _ in 0..2 {
+        assert_eq!((incoming(buyer).await, has_task().await), (json!([["A1", 10, 0]]), true));
+        correct(json!({ "order": "PO-1", "reason": "Forgotten" })).await;
+        assert_eq!((incoming(buyer).await, has_task().await), (json!([]), false));
+        assert_eq!(seller.get("/v1/purchase-orders/PO-1").await["status"], "delivered");
+        assert_eq!(buyer.amounts().await, "0 80 0 0 80 0");
+        correct(json!({ "without_order": true, "reason": "Wrong order" })).await;
+    }
 }

@@ -42,7 +42,7 @@ pub trait ActionParams {
         None
     }
 
-    /// Returns the outside supplier and the delivery note of a return, as far as they are given.
+    /// Returns the outside company and the delivery note, as far as they are given.
     fn papers(&self) -> Result<Vec<String>, Self::Error> {
         Ok(Vec::new())
     }
@@ -109,6 +109,7 @@ pub fn act<S: ActionParams>(
     Ok(match kind {
         number::SHIP => Act::Ship(Ship { consignee: params.consignee()?, site, trade: params.trade()?, items }),
         number::SHIP_CANCEL => Act::ShipCancel(at(items)),
+        number::SHIP_OUTSIDE => Act::ShipOutside(at(items)),
         number::RETURN => {
             let reason = params.reason(ReturnReason::from_number)?.unwrap_or(ReturnReason::NotStated);
             Act::Return(Return { reason, consignee: params.consignee()?, site, trade: params.trade()?, items })

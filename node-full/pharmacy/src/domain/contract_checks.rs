@@ -1,4 +1,5 @@
-//! Asks a member's ledger contracts about goods before any event exists, so that goods-in can answer each scan.
+//! Asks a member's ledger contracts about goods before any event exists, so that goods-in can answer each scan, and so that
+//! they also check counted goods.
 
 use medproof_basics::{
     clock::day_of,
@@ -29,11 +30,11 @@ pub(crate) fn objections(
     node: &Node,
     mut index: LedgerIndex<'_>,
     member: MemberId,
-    kind: EventKind,
+    (kind, counterparty): (EventKind, Option<MemberId>),
     lots: Vec<TriggerLot>,
 ) -> Result<Vec<Objection>> {
     let today = day_of(node.clock().now());
-    let event = TriggerEvent { kind, sender: member, today, counterparty: None, lots, argument: Vec::new() };
+    let event = TriggerEvent { kind, sender: member, today, counterparty, lots, argument: Vec::new() };
     let mut objections = Vec::new();
     for (contract, code) in index.triggered(member, kind)? {
         let parameters = index.contract_parameters(contract)?;

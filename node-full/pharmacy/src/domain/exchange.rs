@@ -37,7 +37,7 @@ use std::{
 use tokio::{task::block_in_place, time::MissedTickBehavior};
 
 /// A kind of private document.
-pub(crate) trait DocumentKind: Sync {
+pub trait DocumentKind: Sync {
     /// The fields that name one document. Their names differ between kinds, so a node ignores a kind that it lacks.
     type Name: Clone + Eq + Hash + Send + Serialize + DeserializeOwned;
 
@@ -61,7 +61,7 @@ pub(crate) trait DocumentKind: Sync {
 }
 
 /// The members that may ask for a document, and those that may send it.
-pub(crate) struct Access {
+pub struct Access {
     pub(crate) readers: Vec<MemberId>,
     pub(crate) senders: Vec<MemberId>,
     /// The ledger's commitment to it, or zero.
@@ -96,7 +96,8 @@ struct PendingRequest {
     retry_delay: Duration,
 }
 
-struct DocumentExchange<'a, K: DocumentKind> {
+/// One node's side of the exchange of one kind of document.
+pub struct DocumentExchange<'a, K: DocumentKind> {
     kind: &'a K,
     node: &'a Node,
     pending: HashMap<K::Name, PendingRequest>,
@@ -107,7 +108,7 @@ struct DocumentExchange<'a, K: DocumentKind> {
 /// Requests missing documents and answers other nodes' requests, until the node stops.
 pub(crate) async fn run<K: DocumentKind>(node: &Node, kind: &K) {
     let mut inbox = node.ledger().document_messages();
-    let mut exchange = DocumentExchange { kind, node, pending: HashMap::new(), answered: HashMap::new() };
+    let mut exchange = DocumentExchange::new(node, kind);
     let mut tick = tokio::time::interval(K::INTERVAL);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
@@ -137,7 +138,17 @@ pub(crate) async fn run<K: DocumentKind>(node: &Node, kind: &K) {
     }
 }
 
-impl<K: DocumentKind> DocumentExchange<'_, K> {
+impl<'a, K: DocumentKind> DocumentExchange<'a, K> {
+    /// Starts without any request.
+    pub fn new(node: &'a Node, kind: &'a K) -> Self {
+        Self { kind, node, pending: HashMap::new(), answered: HashMap::new() }
+    }
+
+    /// Returns true if a document was requested, and no valid reply has come.
+    pub fn is_pending(&self, name: &K::Name) -> bool {
+        self.pending.contains_key(name)
+    }
+
     fn copy_locally(&self) -> Result {
         for (reader, name) in self.kind.wanted()? {
             if let Some(access) =
@@ -156,25 +167,31 @@ impl<K: DocumentKind> DocumentExchange<'_, K> {
 
     /// Builds requests for the missing documents that are due. The delay between requests for one document doubles.
     fn requests(&mut self) -> Result<Vec<Vec<u8>>> {
-        let (node, mut messages) = (self.node, Vec::new());
-        let now_ms = node.clock().now().0;
+        let mut messages = Vec::new();
+        let now_ms = self.node.clock().now().0;
         self.answered.retain(|_, time_ms| now_ms.abs_diff(*time_ms) <= MAX_AGE_MS);
         for (member, name) in self.kind.wanted()? {
             let last = self.pending.get(&name);
             if messages.len() == MAX_REQUESTS_PER_TICK || last.is_some_and(|it| it.sent.elapsed() < it.retry_delay) {
                 continue;
             }
-            let retry_delay = last.map_or(FIRST_RETRY_DELAY, |last| MAX_RETRY_DELAY.min(2 * last.retry_delay));
-            let (private, public) = new_key()?;
-            messages.extend(sign(node, member, &name, public, None));
-            let request = PendingRequest { key: Some((private, public)), sent: Instant::now(), retry_delay };
-            self.pending.insert(name, request);
+            messages.extend(self.request(member, name)?);
         }
         Ok(messages)
     }
 
+    /// Builds a request of `member`. Returns `None` if the node has no valid key of that member.
+    pub fn request(&mut self, member: MemberId, name: K::Name) -> Result<Option<Vec<u8>>> {
+        let last = self.pending.get(&name);
+        let retry_delay = last.map_or(FIRST_RETRY_DELAY, |last| MAX_RETRY_DELAY.min(2 * last.retry_delay));
+        let (private, public) = new_key()?;
+        let message = sign(self.node, member, &name, public, None);
+        self.pending.insert(name, PendingRequest { key: Some((private, public)), sent: Instant::now(), retry_delay });
+        Ok(message)
+    }
+
     /// Handles another node's message, and returns the reply to a valid request. Ignores invalid messages.
-    fn receive(&mut self, bytes: &[u8]) -> Result<Option<Vec<u8>>> {
+    pub fn receive(&mut self, bytes: &[u8]) -> Result<Option<Vec<u8>>> {
         let Some(message) = verify(self.node, bytes) else { return Ok(None) };
         let Some(access) = self.kind.access(&message.name)? else { return Ok(None) };
         let allowed = if message.reply.is_some() { &access.senders } else { &access.readers };

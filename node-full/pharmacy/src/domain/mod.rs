@@ -6,7 +6,7 @@ pub mod catalogue;
 pub(crate) mod contract_checks;
 pub mod controlled;
 pub(crate) mod doses;
-pub(crate) mod exchange;
+pub mod exchange;
 pub mod leaflets;
 pub mod medicines;
 pub mod members;

@@ -71,6 +71,12 @@ pub enum Warning {
     RecallsUnknown,
     /// Returned goods are recalled, held or expired. They go to the store, and stay blocked.
     BlockedReturn,
+    /// The packs have passed through a company that is not a member. The ledger knows nothing of their route or storage there.
+    CustodyGap,
+    /// Another member has reported a recall of the batch. It is not blocked here until staff enter a notice.
+    RecallReported,
+    /// Another member has reported the pack's serial as suspect, and its alert is still open.
+    SuspectPack,
 }
 
 impl Warning {

@@ -26,7 +26,7 @@ use medproof_core::{
     event::{Event, EventKind},
     hash::Digest,
     header::{Height, UnixMillis},
-    identity::MemberId,
+    identity::{Lot, MemberId, ProductCode},
     state::Path,
 };
 use medproof_ledger::{
@@ -340,13 +340,23 @@ impl Outbox {
 
     fn insert(&self, tx: &Transaction<'_>, waiting: &QueuedEvent) -> Result {
         let head = waiting.event.head();
-        self.paths(&items(&waiting.event)).iter().try_for_each(|path| ITEMS.insert(tx, path, &head.kind.encoded()))?;
+        self.targets(&waiting.event).iter().try_for_each(|path| ITEMS.insert(tx, path, &head.kind.encoded()))?;
         OUTBOX.insert(tx, &head.id(), waiting)
     }
 
     fn delete(&self, tx: &Transaction<'_>, event: &Event) -> Result {
-        self.paths(&items(event)).iter().try_for_each(|path| ITEMS.remove(tx, path))?;
+        self.targets(event).iter().try_for_each(|path| ITEMS.remove(tx, path))?;
         OUTBOX.remove(tx, &event.head().id())
+    }
+
+    /// Returns the paths of an event's items, or of the lot that it puts on hold.
+    fn targets(&self, event: &Event) -> Vec<Path> {
+        match EventBody::decode(event.head().kind, event.body()).map(|body| body.act) {
+            Ok(Act::LotLock(hold) | Act::LotQuarantine(hold)) => {
+                vec![LedgerIndex::new(&self.node.view()).paths().lot(&hold.product, &hold.lot)]
+            }
+            _ => self.paths(&items(event)),
+        }
     }
 
     fn paths(&self, items: &[CanonicalItem]) -> Vec<Path> {
@@ -373,6 +383,11 @@ impl Drop for ItemLockGuard<'_> {
         drop(held);
         self.outbox.freed.notify_waiters();
     }
+}
+
+/// Returns true if a hold on this lot is queued.
+pub fn has_hold(index: &LedgerIndex<'_>, product: &ProductCode, lot: &Lot) -> Result<bool> {
+    ITEMS.contains(index.view(), &index.paths().lot(product, lot))
 }
 
 /// Returns the items of an event.

@@ -196,12 +196,12 @@ fn hand_out<R: DeserializeOwned>(
     bytes: &[u8],
     perform: impl FnOnce(&Node, Booking<'_>, &R) -> Result<Vec<JournalEntry>, Problem>,
 ) -> HandlerResult {
-    let mut warning = None;
+    let mut doubts = Vec::new();
     let response = book(node, context, bytes, |node, booking, request| {
         perform(node, booking, request)
-            .inspect(|entries| warning = handover::booking_warning(node, booking.member, entries))
+            .inspect(|entries| doubts = handover::booking_warnings(node, booking.member, entries))
     })?;
-    Ok(warnings::attach(response, warning.into_iter().chain(handover::outage_warning(node))))
+    Ok(warnings::attach(response, doubts.into_iter().chain(handover::outage_warning(node))))
 }
 
 fn booking(context: &RequestContext) -> Result<Booking<'_>, Problem> {

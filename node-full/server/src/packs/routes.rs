@@ -11,8 +11,8 @@ use crate::{
         handlers,
         handlers::{
             action_params::{
-                ExportParams, NoParams, OutsideReturnParams, PackParams, PartParams, ReceiveParams, ReleaseParams,
-                ReturnParams, ShipParams, UndoParams, UnlockParams, WardParams,
+                ExportParams, NoParams, OutsideReturnParams, OutsideShipmentParams, PackParams, PartParams,
+                ReceiveParams, ReleaseParams, ReturnParams, ShipParams, UndoParams, UnlockParams, WardParams,
             },
             goods, verify,
         },
@@ -82,10 +82,12 @@ pub(crate) const ROUTES: &[Route] = &[
     action!("/v1/packs/ship", number::SHIP, ShipParams)
         .summary("Ships packs to another member")
         .returns::<MovementResult>(),
+    action!("/v1/packs/ship-outside", number::SHIP_OUTSIDE, OutsideShipmentParams)
+        .summary("Ships packs and cases to a company that is not a member; any member can then receive the packs"),
     action!("/v1/packs/ship-cancel", number::SHIP_CANCEL).summary("Cancels a shipment"),
     action!("/v1/packs/return", number::RETURN, ReturnParams).summary("Returns packs to a supplier"),
     action!("/v1/packs/return-outside", number::RETURN_OUTSIDE, OutsideReturnParams)
-        .summary("Returns recorded packs to a supplier that is not a member"),
+        .summary("Returns packs to a supplier that is not a member"),
     action!("/v1/packs/put-away", number::PUT_AWAY).summary("Puts packs into storage"),
     action!("/v1/packs/ward-issue", number::WARD_ISSUE, WardParams).summary("Issues packs to a ward"),
     action!("/v1/packs/dispense", number::DISPENSE).summary("Dispenses whole packs"),

@@ -23,7 +23,7 @@ use medproof_pharmacy::{
 };
 use medproof_platform::{
     permission::{
-        ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE, HANDLE_LETTERS, LINK_CODES, REGULATE, SUPPLY_CHAIN, WRITE_RECORDS,
+        ALL_STAFF, ENTER_NOTICE, HANDLE_LETTERS, LINK_CODES, RECORDERS, REGULATE, SUPPLY_CHAIN, WRITE_RECORDS,
     },
     submit::types::LedgerReceipt,
 };
@@ -127,7 +127,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/recalls/notices/{id}/lift", |method| on(method, handlers::lift_notice))
         .summary("Lifts a recall notice and releases its packs")
         .staff(&[Qa])
-        .members(CARE_PROVIDERS)
+        .members(RECORDERS)
         .body::<LiftNoticeRequest>()
         .returns::<StockNoticeResult>(),
     Route::get("/v1/recalls/reports", |method| on(method, handlers::reports))

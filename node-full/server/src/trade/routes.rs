@@ -12,8 +12,8 @@ use medproof_pharmacy::{
     domain::trade::types::{
         NewTradeStep, RecordedTradeStep, TradeStepPage,
         orders::{
-            CancelOrderRequest, CheckedDelivery, NewInvoice, NewOrder, OrderInvoice, OrderInvoiceList, PurchaseOrder,
-            PurchaseOrderPage,
+            CancelOrderRequest, CheckedDelivery, CreditNoteList, NewInvoice, NewOrder, OrderInvoice, OrderInvoiceList,
+            PurchaseOrder, PurchaseOrderPage,
         },
     },
     workflows::packs::types::ScannedItemInput,
@@ -56,6 +56,17 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<OrderInvoiceList>(),
     Route::post("/v1/orders/{order}/invoices", |method| on(method, orders::create_invoice))
         .summary("Issues an invoice, as the seller of an order")
+        .allow_event(number::SALE)
+        .body::<NewInvoice>()
+        .returns::<OrderInvoice>(),
+    Route::get("/v1/orders/{order}/credit-notes", |method| on(method, orders::list_credit_notes))
+        .summary("Lists the credit notes of an order, and what they leave of its invoices")
+        .allow(READ_ORDERS)
+        .returns::<CreditNoteList>(),
+    Route::post("/v1/orders/{order}/credit-notes", |method| on(method, orders::create_credit_note))
+        .summary(
+            "Issues a credit note, as the seller of an order; by default for the invoiced packs that were returned",
+        )
         .allow_event(number::SALE)
         .body::<NewInvoice>()
         .returns::<OrderInvoice>(),

@@ -10,6 +10,7 @@ use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     event::EventKind,
     identity::{Lot, MemberId, PackId, ProductCode},
+    leaf::Leaf,
     log::LeafIndex,
 };
 use medproof_ledger::{
@@ -18,7 +19,7 @@ use medproof_ledger::{
     node::Node,
 };
 use medproof_platform::{api::problem::Problem, history};
-use medproof_rules::body::{Act, number};
+use medproof_rules::body::{Act, OUTSIDE, number};
 use std::collections::{HashMap, hash_map::Entry};
 
 /// The checks for one kind of event. It caches each batch's restrictions, because an event can name 10,000 packs.
@@ -72,9 +73,19 @@ impl<'a> EventCheck<'a> {
     /// possible.
     pub(crate) fn restriction(&mut self, item: &CanonicalItem) -> Result<Option<Restriction>> {
         let Some(found) = self.of_item(item)? else { return Ok(None) };
-        let is_return = self.kind == number::RECEIVE
-            && history::is_returned(&self.index, &item.path(&self.index.paths()), LeafIndex(u64::MAX))?;
+        let is_return = self.kind == number::RECEIVE && self.may_be_return(item)?;
         Ok((!is_return).then_some(found))
+    }
+
+    /// Returns true for a return from a member, and for a pack from outside the network, which may be one.
+    fn may_be_return(&self, item: &CanonicalItem) -> Result<bool> {
+        let path = item.path(&self.index.paths());
+        if let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)?
+            && self.index.pack_whereabouts(&path, &leaf)?.member == OUTSIDE
+        {
+            return Ok(true);
+        }
+        history::is_returned(&self.index, &path, LeafIndex(u64::MAX))
     }
 
     fn of_item(&mut self, item: &CanonicalItem) -> Result<Option<Restriction>> {
@@ -149,9 +160,12 @@ impl<'a> EventCheck<'a> {
     const fn purpose(&self) -> Option<Purpose> {
         match self.kind {
             number::PACK_RECORD => Some(Purpose::Receive),
-            number::WARD_ISSUE | number::DISPENSE | number::DISPENSE_PARTLY | number::SHIP | number::EXPORT => {
-                Some(Purpose::HandOut)
-            }
+            number::WARD_ISSUE
+            | number::DISPENSE
+            | number::DISPENSE_PARTLY
+            | number::SHIP
+            | number::SHIP_OUTSIDE
+            | number::EXPORT => Some(Purpose::HandOut),
             _ => None,
         }
     }

@@ -1,7 +1,7 @@
 //! Dispensings that the ledger refused after an outage, when the patient already had the pack.
 //!
-//! The node sends each again as a past fact. While a hold on the pack itself or older rules refuse that too, it waits, and
-//! nobody can hand the pack out again.
+//! The node sends each again as a past fact. While rules before version 5 refuse that too, it waits, and nobody can hand the
+//! pack out again.
 
 use medproof_basics::{
     caller::{Caller, StaffRole},
@@ -57,15 +57,23 @@ pub(crate) fn queue(tx: &Transaction<'_>, key: &(MemberId, PackId, Digest), inte
     HandedOver::PENDING.insert(tx, key, &intent)
 }
 
-/// Returns true if a patient has units of the pack that the ledger still counts.
+/// Returns true if the ledger counts units of the pack that a patient has, or that are missing and not in quarantine yet.
 pub(crate) fn is_waiting(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> NodeResult<bool> {
     let key = (member, pack.clone());
-    for rest in WRITE_OFFS_DUE.under(index.view(), &key).values() {
+    if WAS_MISSING.contains(index.view(), &key)? && index.quantity_left(pack)? > Some(0) {
+        return Ok(true);
+    }
+    Ok(needs_write_off(index, member, pack)? || HandedOver::PENDING.under(index.view(), &key).first()?.is_some())
+}
+
+/// Returns true if staff have not yet written off the units of a late entry that the ledger lacks.
+pub(crate) fn needs_write_off(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> NodeResult<bool> {
+    for rest in WRITE_OFFS_DUE.under(index.view(), &(member, pack.clone())).values() {
         if index.quantity_left(pack)? > Some(rest?) {
             return Ok(true);
         }
     }
-    Ok(HandedOver::PENDING.under(index.view(), &key).first()?.is_some())
+    Ok(false)
 }
 
 /// Builds the action that takes `amount` units from a pack, or empties it.
@@ -125,3 +133,5 @@ fn is_gone(problem: &Problem) -> bool {
 pub(crate) const REFUSED: Table<(MemberId, Digest), ()> = Table::new("dispensing-refused");
 /// The units that are really left in a pack after a late entry that the ledger lacks, by that entry's ID.
 pub(crate) const WRITE_OFFS_DUE: Table<(MemberId, PackId, Digest), u16> = Table::new("late-write-off-due");
+/// The missing packs that a late entry has explained, each with the stocktake that missed it.
+pub(crate) const WAS_MISSING: Table<(MemberId, PackId), u64> = Table::new("missing-pack-job");

@@ -44,6 +44,21 @@ pub enum Hold {
 /// Quarantines those of `packs` that are in the member's stock and not yet in quarantine. Returns true once the ledger
 /// shows all of them in quarantine, and false if the caller must try again.
 pub async fn quarantine(submitter: Submitter<'_>, member: MemberId, packs: &[PackId], hold: Hold) -> Result<bool> {
+    let reason = match hold {
+        Hold::Suspect => PackHoldReason::SuspectedFalsification,
+        Hold::Notice => PackHoldReason::RecallExpected,
+        Hold::Contract => PackHoldReason::Quality,
+    };
+    quarantine_for(submitter, member, packs, (hold, reason)).await
+}
+
+/// Like [`quarantine`], with the reason that the ledger shows.
+pub(crate) async fn quarantine_for(
+    submitter: Submitter<'_>,
+    member: MemberId,
+    packs: &[PackId],
+    (hold, reason): (Hold, PackHoldReason),
+) -> Result<bool> {
     let mut free = Vec::new();
     for item in packs.iter().cloned().map(CanonicalItem::Pack) {
         if submitter.outbox.waiting(&item)?.is_none() {
@@ -56,11 +71,6 @@ pub async fn quarantine(submitter: Submitter<'_>, member: MemberId, packs: &[Pac
     if items.is_empty() {
         return Ok(is_all);
     }
-    let reason = match hold {
-        Hold::Suspect => PackHoldReason::SuspectedFalsification,
-        Hold::Notice => PackHoldReason::RecallExpected,
-        Hold::Contract => PackHoldReason::Quality,
-    };
     let body = EventBody::new(Digest(random()?), Act::Quarantine(Quarantine { reason, items }));
     let sender = (member, role_for(submitter.node, member, &body)?);
     let status = submitter.outbox.submit(&guard, sender, &body, COMMIT_TIMEOUT).await?;

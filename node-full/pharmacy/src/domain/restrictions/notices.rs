@@ -13,6 +13,7 @@ use super::{
     publication,
     types::{NewStockNotice, NoticeLifting, Publication, StockNotice, StockNoticeList, StockNoticeResult},
 };
+use crate::domain::medicines::service::links;
 use medproof_basics::{
     caller::Caller,
     code::Code,
@@ -129,6 +130,24 @@ pub(crate) fn covering(
 ) -> error::Result<Option<String>> {
     let matcher = Matcher::new(*index, member);
     Ok(matcher.hits(&matcher.goods(product, lot)?)?.into_iter().find(Hit::is_certain).map(|hit| hit.letter))
+}
+
+/// Returns the cause of another member's open report about a batch, under any of the member's codes.
+pub(crate) fn foreign_report(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    lot: &Lot,
+) -> error::Result<Option<u8>> {
+    for code in links::products(index, member, product)? {
+        let reports = index.recall_reports(&code, lot)?;
+        if let Some(report) =
+            reports.open().find(|it| it.member != member).filter(|_| reports.of_member(member).is_none())
+        {
+            return Ok(Some(report.reason));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns a product's spellings of `lot` on the ledger, or all of its lots for `None`.

@@ -14,6 +14,7 @@ use super::{
 use medproof_basics::{db::Table, error::Result};
 use medproof_core::{
     coverage::{LotKey, RecallScope},
+    event::MemberRole,
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
     leaf::{Leaf, State},
@@ -30,6 +31,7 @@ use medproof_rules::{
         Act, Capacity, EventBody, EventItems, EventPackRef, HoldReason, LotHold, LotReport, PackRecall, RecallReason,
         Severity, number,
     },
+    kind,
 };
 use std::collections::BTreeSet;
 use tokio::task::block_in_place;
@@ -42,7 +44,7 @@ pub(super) async fn publish(
     (severity, reason): (Severity, RecallReason),
 ) -> Result {
     let node = submitter.node;
-    if !node.supports(number::LOT_REPORT)? {
+    if !may_report(node, *member)? {
         return Ok(());
     }
     let key = (*member, product.clone(), lot.clone());
@@ -175,6 +177,14 @@ fn state(
 
 /// A member and one of its batches.
 pub(super) type Batch = (MemberId, ProductCode, Lot);
+
+/// Returns true if the chain's rules take reports from one of the member's roles.
+fn may_report(node: &Node, member: MemberId) -> Result<bool> {
+    let version = node.ledger().rules_version(&node.view())?;
+    let Some(kind) = kind::find(number::LOT_REPORT).filter(|it| it.rules_version <= version) else { return Ok(false) };
+    let mut roles = node.roles(member)?.into_iter().map(|role| MemberRole(role as u8));
+    Ok(roles.any(|role| !kind.senders_of(role).is_empty() && kind.sender_since(role) <= version))
+}
 
 /// Returns true if the batch lacks the member's report. An expired batch needs none, because every client rejects it.
 fn needs_report(node: &Node, index: &LedgerIndex<'_>, (member, product, lot): &Batch) -> Result<bool> {

@@ -142,6 +142,16 @@ pub(crate) fn was_held(
     }))
 }
 
+/// Lists the holds on all of one batch.
+pub(crate) fn on_batch(
+    rows: &impl Readable,
+    (member, product, lot): &(MemberId, ProductCode, Lot),
+) -> Result<Vec<StoredHold>> {
+    let mut holds = HOLDS.under(rows, &(*member, product.clone())).values().collect::<Result<Vec<_>>>()?;
+    holds.retain(|it| it.part.is_none() && it.lot.as_ref().is_some_and(|held| is_same_lot(held, lot.as_str())));
+    Ok(holds)
+}
+
 /// Lists the holds on quantities of one batch, oldest first.
 pub(crate) fn on_parts(
     rows: &impl Readable,

@@ -26,7 +26,7 @@ use medproof_core::{
     leaf::{Leaf, MemberState, RecordedProduct, SafetyScope, State, StateCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::problem::Problem;
+use medproof_platform::{api::problem::Problem, submit::outbox};
 use medproof_rules::{RefusedObjectKind, Rule};
 use std::collections::HashMap;
 
@@ -65,7 +65,7 @@ pub enum Restriction {
     SimilarLot(String),
     /// The batch is restricted under a code, name or approval number that may be the same medicine.
     SimilarMedicine,
-    /// The member has put the whole batch or medicine on hold.
+    /// The member has put the whole batch or medicine on hold, or a hold on the ledger is queued.
     Hold,
     /// It has expired.
     Expired {
@@ -254,7 +254,10 @@ impl<'a> Usability<'a> {
             }
         }
         if let Some(lot) = &goods.lot {
-            let is_held = stock_holds::covers_batch(self.index.view(), self.member, &goods.products, lot)?;
+            let mut is_held = stock_holds::covers_batch(self.index.view(), self.member, &goods.products, lot)?;
+            for product in &goods.products {
+                is_held |= outbox::has_hold(&self.index, product, lot)?;
+            }
             found.extend(is_held.then_some(Restriction::Hold));
             found.extend(self.expired(&goods.products, lot)?);
         }

@@ -4,7 +4,7 @@
 
 use super::counted::types::JournalEntry;
 use crate::domain::{
-    restrictions::{boxes, letters::unidentified},
+    restrictions::{boxes, letters::unidentified, notices},
     scanned,
 };
 use medproof_core::identity::{Lot, MemberId, ProductCode};
@@ -15,14 +15,15 @@ use medproof_platform::{
 };
 use std::collections::BTreeSet;
 
-/// Returns the warning for scanned packs and cases.
-pub fn scan_warning<'a>(node: &Node, member: MemberId, scans: impl IntoIterator<Item = &'a str>) -> Option<Warning> {
-    warning(node, member, |index| {
+/// Returns the warnings for scanned packs and cases.
+pub fn scan_warnings<'a>(node: &Node, member: MemberId, scans: impl IntoIterator<Item = &'a str>) -> Vec<Warning> {
+    warnings(node, member, |index, found| {
         let mut batches = BTreeSet::new();
         for scan in scans {
             match scanned::confirmed_subject(index, scan)? {
                 ItemReference::Pack(pack) => {
                     let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
+                    found.extend(boxes::is_reported(index.view(), member, &pack)?.then_some(Warning::SuspectPack));
                     batches.extend(boxes::batch(index, member, &pack)?.map(|lot| (pack.product, lot)));
                 }
                 ItemReference::Unit(sscc) => {
@@ -35,9 +36,9 @@ pub fn scan_warning<'a>(node: &Node, member: MemberId, scans: impl IntoIterator<
     })
 }
 
-/// Returns the warning for counted stock.
-pub fn booking_warning(node: &Node, member: MemberId, entries: &[JournalEntry]) -> Option<Warning> {
-    warning(node, member, |_| {
+/// Returns the warnings for counted stock.
+pub fn booking_warnings(node: &Node, member: MemberId, entries: &[JournalEntry]) -> Vec<Warning> {
+    warnings(node, member, |_, _| {
         entries.iter().map(|it| Ok((names::product(&it.product)?, names::lot(&it.lot)?))).collect()
     })
 }
@@ -47,17 +48,25 @@ pub fn outage_warning(node: &Node) -> Option<Warning> {
     network::is_cut_off(node).then_some(Warning::RecallsUnknown)
 }
 
-fn warning(
+/// Checks the batches that `read` lists. `read` can add warnings of its own.
+fn warnings(
     node: &Node,
     member: MemberId,
-    batches: impl FnOnce(&LedgerIndex<'_>) -> Result<BTreeSet<(ProductCode, Lot)>, Problem>,
-) -> Option<Warning> {
+    read: impl FnOnce(&LedgerIndex<'_>, &mut BTreeSet<Warning>) -> Result<BTreeSet<(ProductCode, Lot)>, Problem>,
+) -> Vec<Warning> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
+    let mut found = BTreeSet::new();
+    let batches = read(&index, &mut found);
     let is_clear = |(product, lot): &(ProductCode, Lot)| {
         matches!(unidentified::has_question(index, member, product, lot), Ok(false))
     };
     let are_clear = matches!(unidentified::has_any(&view, member), Ok(false))
-        || batches(&index).is_ok_and(|all| all.iter().all(is_clear));
-    (!are_clear).then_some(Warning::UnidentifiedMedicine)
+        || batches.as_ref().is_ok_and(|all| all.iter().all(is_clear));
+    found.extend((!are_clear).then_some(Warning::UnidentifiedMedicine));
+    let is_reported = |(product, lot): &(ProductCode, Lot)| {
+        !matches!(notices::foreign_report(&index, member, product, lot), Ok(None))
+    };
+    found.extend(batches.iter().flatten().any(is_reported).then_some(Warning::RecallReported));
+    Vec::from_iter(found)
 }

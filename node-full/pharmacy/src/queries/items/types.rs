@@ -309,6 +309,8 @@ pub enum ItemAction {
     Lock,
     /// Ship it to a member.
     Ship,
+    /// Ship it to a company that is not a member.
+    ShipOutside,
     /// Cancel its shipment.
     ShipCancel,
     /// Return it to a member.

@@ -222,6 +222,9 @@ impl<'a> MedicineHistory<'a> {
                 RemovalKind::Loss => Posting::Loss(*units, amount),
                 RemovalKind::Return => Posting::Return(*units, amount),
                 RemovalKind::Sale(price) => Posting::Shipment(*units, amount, price),
+                RemovalKind::OutsideSale => {
+                    Posting::Shipment(*units, amount, self.books.price(prices, *left_at, movement.contents)?)
+                }
             })?;
             post(Posting::Correction(0, correction))?;
         }

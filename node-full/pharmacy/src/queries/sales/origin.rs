@@ -147,7 +147,7 @@ impl OriginReader<'_> {
         for item in items::affected_by(receipt) {
             let steps = index.custody(&item.path(&index.paths()))?;
             if history::packs_at(&index, vec![item], at)?.iter().any(|it| it.product == self.row.key.product) {
-                let last = steps.iter().rfind(|(it, step)| *it < at && step.entry().kind == number::SHIP);
+                let last = steps.iter().rfind(|(it, step)| *it < at && history::is_sending(step.entry().kind));
                 shipments.extend(last.map(|(it, _)| *it));
             }
         }

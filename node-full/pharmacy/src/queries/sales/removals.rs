@@ -1,6 +1,6 @@
 //! Finds the write-offs, returns and shipments that a row of the stock card makes or reverses.
 //!
-//! A shipment under an order is a sale. Goods that come back reverse the movement with which they left.
+//! A shipment under an order, or out of the network, is a sale. Goods that come back reverse the movement with which they left.
 
 use super::{
     movements::{Books, position},
@@ -11,7 +11,7 @@ use crate::domain::{
     prices::{Position, Price},
     stock::{
         counted::service::{batch::signed, corrections::Correction, journal},
-        inventory::types::balance::StockFlows,
+        inventory::{service::book::contents::PastContents, types::balance::StockFlows},
     },
     trade::service::{orders, orders::statement::SALES, returns::OriginCheck},
 };
@@ -37,6 +37,8 @@ pub(super) enum RemovalKind {
     Return,
     /// A sale to a member, with the order's price of one base unit.
     Sale(Option<UnitValue>),
+    /// A sale to a company that is not a member, at the selling price of its time.
+    OutsideSale,
 }
 
 impl OriginReader<'_> {
@@ -54,8 +56,8 @@ impl OriginReader<'_> {
             }
             Position::Log(at) if flows.returned < 0 || flows.received > 0 => {
                 let mut found = Vec::new();
-                for (left_at, packs) in self.earlier_shipments(LeafIndex(at))? {
-                    let units = signed(packs * self.contents.size()).min(flows.received - flows.returned);
+                for (left_at, units) in self.earlier_shipments(LeafIndex(at))? {
+                    let units = signed(units).min(flows.received - flows.returned);
                     let cancelled = units.min(-flows.returned);
                     flows.returned += cancelled;
                     flows.received -= units - cancelled;
@@ -84,8 +86,9 @@ impl OriginReader<'_> {
 
     fn shipment(&self, at: u64, units: i64) -> Result<Removal, Problem> {
         let books = self.books;
-        let mut kind = RemovalKind::Return;
-        if let Act::Ship(fields) = history::act_at(&books.book.index(), LeafIndex(at))?
+        let act = history::act_at(&books.book.index(), LeafIndex(at))?;
+        let mut kind = if matches!(act, Act::ShipOutside(_)) { RemovalKind::OutsideSale } else { RemovalKind::Return };
+        if let Act::Ship(fields) = act
             && let Some(step) = fields.trade.filter(|_| fields.consignee != books.member)
             && books.orders.id_of(step)?.is_some()
         {
@@ -96,14 +99,18 @@ impl OriginReader<'_> {
         Ok(Removal { left_at: Position::Log(at), units, kind })
     }
 
-    /// Counts the row's packs that the event `at` brings back, by the event with which the member sent them.
+    /// Counts the row's units that the event `at` brings back, by the event with which the member sent them.
     fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<u64, u64>, Problem> {
         let index = self.books.book.index();
         let act = history::act_at(&index, at)?;
         let mut returned = Vec::new();
         for item in items::affected_by(&act) {
             let is_back = match act {
-                Act::Receive(_) => history::is_returned(&index, &item.path(&index.paths()), at)?,
+                Act::Receive(_) => {
+                    let path = item.path(&index.paths());
+                    history::is_returned(&index, &path, at)?
+                        || history::receipts_from_outside(&index, &path)?.contains(&at)
+                }
                 Act::Return(_) => history::arrived_with_return(&index, &item, at)?,
                 _ => matches!(act, Act::ShipCancel(_)),
             };
@@ -111,11 +118,13 @@ impl OriginReader<'_> {
         }
         let mut origin = OriginCheck::new(&index, self.books.member, at);
         let mut counts = BTreeMap::new();
+        let mut past = PastContents::default();
         for pack in history::packs_at(&index, returned, at)?.iter().filter(|it| it.product == self.row.key.product) {
             if index.lot_of(pack)?.is_some_and(|it| it.lot == self.row.key.lot)
                 && let Some(left_at) = origin.last_sending(pack)?
             {
-                *counts.entry(left_at).or_default() += 1;
+                let (full, left) = past.read(&index, pack, at)?;
+                *counts.entry(left_at).or_default() += self.contents.size() * u64::from(left) / u64::from(full.max(1));
             }
         }
         Ok(counts)

@@ -24,17 +24,24 @@ use crate::{
             has_had,
             inventory::service::{book::StockBook, wards},
         },
-        trade::service::orders,
+        trade::service::orders::{self, receipts::Purchase, shipments},
     },
-    workflows::{corrections::scanned, dispensing::service::batch_correction, lists::import::origin::Importer},
+    workflows::{
+        corrections::scanned, dispensing::service::batch_correction, goods_in::service::receipts,
+        lists::import::origin::Importer,
+    },
 };
-use medproof_basics::identifiers::product_text;
+use medproof_basics::{clock::day_of, identifiers::product_text};
 use medproof_core::{
+    header::UnixMillis,
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::{api::problem::Problem, projection::Projected};
+use medproof_platform::{
+    api::{names, problem::Problem},
+    projection::Projected,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Lists the member's tasks, the most urgent kind first.
@@ -101,6 +108,7 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     tasks.extend(unidentified_medicines(node, index, member)?);
     tasks.extend(prescription_check(node, &index, member)?);
     tasks.extend(uncertain_stock(&book, member)?);
+    tasks.extend(receipts_without_order(node, &index, member)?);
     tasks.sort_by_key(|task| {
         (!matches!(task.kind, TaskKind::PossibleRecall | TaskKind::UnidentifiedMedicine), task.kind)
     });
@@ -116,6 +124,25 @@ impl StockTask {
         let lot = lot.map(|lot| lot.as_str().to_owned());
         Self { product: Some(product_text(product)), names: Some(BilingualNames::from(info)), lot, ..self }
     }
+}
+
+/// Lists the counted shipments that staff may have received before their figures arrived.
+fn receipts_without_order(node: &Node, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<StockTask>, Problem> {
+    let mut tasks = Vec::new();
+    for shipped in shipments::underway(node, member, false)?.batches.into_iter().filter(|it| it.buyer == member.0) {
+        let ordered = Purchase::find(node, member, &shipped.order)?.day();
+        let lot = names::lot(&shipped.lot)?;
+        for product in links::products(index, member, &names::product(&shipped.product)?)? {
+            let mut receipts = receipts::of_batch(index.view(), &(member, product.clone(), lot.clone()))?.into_iter();
+            if receipts.any(|it| it.order.is_none() && day_of(UnixMillis(it.time_ms)) >= ordered)
+                && let Some(info) = own::info(index, member, &product)?
+            {
+                let task = StockTask::new(TaskKind::ReceiptWithoutOrder, Some(shipped.number.clone()));
+                tasks.push(task.about(&product, &info, Some(&lot)));
+            }
+        }
+    }
+    Ok(tasks)
 }
 
 /// Lists the batches to count again, those whose pack size has been corrected, and the boxes of a wrong link.

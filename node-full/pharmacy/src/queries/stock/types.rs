@@ -201,6 +201,8 @@ pub enum TaskKind {
     PackSizeDiffers,
     /// The box `other` left another medicine's counted stock. Link its code again, then `POST /v1/packs/correct-batch`.
     WrongLink,
+    /// A batch is on its way under the order `other`, and a receipt has it without an order: `POST /v1/goods-in/{number}/correct`.
+    ReceiptWithoutOrder,
 }
 
 /// The moves between a member's locations in a period.

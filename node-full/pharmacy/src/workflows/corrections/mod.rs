@@ -4,6 +4,7 @@ mod batch;
 pub mod expiry;
 pub mod late_move;
 mod lines;
+mod order;
 pub mod pack_size;
 pub mod receipt;
 pub mod removal;

@@ -6,6 +6,7 @@
 use super::{
     batch::{BatchChange, entries_of},
     lines::{self, amount, batch, first_counted, refusal, rename},
+    order,
     scanned::{self, LineReversal},
 };
 use crate::{
@@ -41,7 +42,6 @@ use crate::{
         goods_in::{
             service::{
                 costs,
-                execution::packs_id,
                 receipts::{RECEIPTS, of_batch},
             },
             types::{
@@ -80,6 +80,8 @@ struct Correcting<'a, 'b> {
     /// The receipt before the correction.
     earlier: GoodsReceipt,
     batches: &'a [BatchChange],
+    /// The order to put the receipt on.
+    new_order: Option<&'a Purchase>,
     currency: String,
     reason: &'a str,
 }
@@ -128,6 +130,7 @@ fn commit(
 ) -> Result<(), Problem> {
     let key @ (member, _) = (caller.member, found.number);
     let purchase = found.order.as_ref().map(|order| Purchase::find(node, member, order)).transpose()?;
+    let new_order = new.order.as_ref().map(|order| Purchase::find(node, member, order.trim())).transpose()?;
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Receipt, |journal| {
         let mut stored = RECEIPTS.require(journal.tx, &key)?;
@@ -147,6 +150,7 @@ fn commit(
             id: Digest(stored.id),
             earlier: stored.receipt,
             batches,
+            new_order: new_order.as_ref(),
             currency,
             reason,
         };
@@ -162,7 +166,7 @@ impl Correcting<'_, '_> {
     fn apply(mut self, new: &NewReceiptCorrection, purchase: Option<&Purchase>) -> Result<GoodsReceipt, Problem> {
         let mut receipt = self.corrected(new)?;
         let correction = self.describe(&receipt);
-        if correction.supplier.is_none() && correction.order.is_none() && correction.lines.is_empty() {
+        if correction.supplier.is_none() && receipt.order == self.earlier.order && correction.lines.is_empty() {
             let is_repeat = receipt.corrections.last().is_some_and(|last| last.reason == self.reason);
             let unchanged = || invalid::parameter("lines").because("invalid.receipt-unchanged");
             return is_repeat.then(|| self.earlier.clone()).ok_or_else(unchanged);
@@ -193,30 +197,25 @@ impl Correcting<'_, '_> {
             CORRECTED_SUPPLIERS.insert(self.journal.tx, &(member, self.id), supplier)?;
         }
         if let Some(purchase) = purchase.filter(|_| correction.order.is_some()) {
-            self.take_off_order(&receipt, purchase)?;
+            order::take_off(self.journal, (&self.id, &receipt), purchase)?;
+        }
+        if let Some(purchase) = self.new_order.filter(|_| correction.new_order.is_some()) {
+            order::put_on(self.journal, (&self.id, &receipt), purchase)?;
         }
         receipt.corrections.push(correction);
         Ok(receipt)
-    }
-
-    /// Makes the receipt's goods outstanding again.
-    fn take_off_order(&self, receipt: &GoodsReceipt, purchase: &Purchase) -> Result<(), Problem> {
-        let mut goods = purchase.unlink_packs(self.journal.tx, &packs_id(self.caller.member, &self.id))?;
-        for line in &receipt.lines {
-            match line.action {
-                ReceiptAction::Count => *goods.entry(names::product(&line.product)?).or_default() += signed(line.packs),
-                ReceiptAction::Receive => return Err(refusal(line, "invalid.receipt-serials")),
-                _ => {}
-            }
-        }
-        goods.into_iter().try_for_each(|(product, packs)| purchase.book_correction(self.journal.tx, (product, -packs)))
     }
 
     /// Returns the receipt with the requested values.
     fn corrected(&self, new: &NewReceiptCorrection) -> Result<GoodsReceipt, Problem> {
         let mut receipt = self.earlier.clone();
         receipt.supplier = checked_text("supplier", new.supplier.as_deref())?.or(receipt.supplier);
-        receipt.order = receipt.order.filter(|_| !new.without_order);
+        receipt.order = match (receipt.order.filter(|_| !new.without_order), self.new_order) {
+            (Some(old), Some(new)) if !new.is_named(&old) => {
+                return Err(invalid::value("order", &old, "invalid.receipt-has-order"));
+            }
+            (old, new) => old.or_else(|| new.map(Purchase::name)),
+        };
         let is_received = |line: &&mut ReceiptLine| line.action != ReceiptAction::InStock;
         let mut prices = BTreeMap::new();
         let mut seen = BTreeSet::new();
@@ -237,7 +236,10 @@ impl Correcting<'_, '_> {
             if new.reverse {
                 lines::set_amount(line, (0, 0), self.contents(line)?)?;
             }
-            let Some(price) = prices.get(&batch(line)?) else { continue };
+            let goods = batch(line)?;
+            let ordered = self.new_order.filter(|_| line.price.is_none()).map(|it| it.price(&goods.0, &self.currency));
+            let ordered = ordered.transpose()?.flatten().map(|it| Price::new(it, &self.currency, None).price);
+            let Some(price) = prices.get(&goods).or(ordered.as_ref()) else { continue };
             if currency != self.currency || (line.expiry.is_none() && line.action != ReceiptAction::Count) {
                 return Err(refusal(line, "invalid.receipt-old"));
             }
@@ -260,7 +262,8 @@ impl Correcting<'_, '_> {
             countersigner: countersigner::current(),
             reason: self.reason.to_owned(),
             supplier: (self.earlier.supplier != receipt.supplier).then_some(suppliers),
-            order: self.earlier.order.clone().filter(|_| receipt.order.is_none()),
+            order: self.earlier.order.clone().filter(|_| receipt.order != self.earlier.order),
+            new_order: receipt.order.clone().filter(|_| receipt.order != self.earlier.order),
             lines: changed.map(|(before, after)| [before.clone(), after.clone()]).collect(),
         }
     }
@@ -378,7 +381,7 @@ impl Correcting<'_, '_> {
             if first.is_some() { noted.mark(self.journal.tx) } else { noted.unmark(self.journal.tx) }?;
         }
         let reason = Some(format!("#{} {}", receipt.number, self.reason));
-        let details = EntryDetails { reason, ..original.details };
+        let details = EntryDetails { reason, order: self.earlier.order.clone(), ..original.details };
         let root = (Correction::root(self.journal.tx, member, original.number)?, receipt.time_ms);
         let number = self.journal.correct_quantity(
             EntryKind::Receipt,

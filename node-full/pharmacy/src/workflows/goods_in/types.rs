@@ -247,6 +247,8 @@ pub struct NewReceiptCorrection {
     /// Takes the receipt off its order, which then expects the goods again.
     #[serde(default)]
     pub without_order: bool,
+    /// The number or ID of the order that the goods were for. The receipt must have none, or leave it with `without_order`.
+    pub order: Option<String>,
     /// The right supplier.
     pub supplier: Option<String>,
     /// The lines to change.
@@ -292,6 +294,9 @@ pub struct ReceiptCorrection {
     /// The order that the receipt was taken off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<String>,
+    /// The order that the receipt was put on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub new_order: Option<String>,
     /// Each changed line before and after.
     pub lines: Vec<[ReceiptLine; 2]>,
 }

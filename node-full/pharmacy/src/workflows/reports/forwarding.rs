@@ -29,11 +29,12 @@ pub async fn run(node: &Node) {
     exchange::run(node, &ConfirmedReports(node)).await;
 }
 
-struct ConfirmedReports<'a>(&'a Node);
+/// The details of reports, as a kind of private document.
+pub struct ConfirmedReports<'a>(pub &'a Node);
 
 /// The log index of a report.
 #[derive(Clone, PartialEq, Eq, Hash, Deserialize, Serialize)]
-struct ReportName {
+pub struct ReportName {
     suspicion: u64,
 }
 
@@ -72,7 +73,8 @@ impl DocumentKind for ConfirmedReports<'_> {
         let Self(node) = self;
         let view = node.view();
         let (reporter, report) = incoming::read(&LedgerIndex::new(&view), LeafIndex(name.suspicion))?;
-        let keys = report.packs.0.into_iter().flat_map(|pack| CONFIRMED.under(&view, &(reporter, pack)).keys());
+        let keys =
+            report.packs.0.into_iter().flat_map(|pack| CONFIRMED.under(&view, &(reporter, pack)).descending().keys());
         let mut sources = Vec::new();
         for key in keys.take(MAX_SOURCES) {
             let Some(Alert { id, details, .. }) = Alert::load(&view, &key?.2)? else { continue };

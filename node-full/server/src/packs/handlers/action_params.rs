@@ -230,6 +230,21 @@ impl OwnParams for OutsideReturnParams {
     }
 }
 
+/// The parameters of a shipment to a company that is not a member. They stay on this node.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct OutsideShipmentParams {
+    /// The customer's name, up to 200 characters.
+    customer: Option<String>,
+    /// The number of the delivery note.
+    delivery_note: Option<String>,
+}
+
+impl OwnParams for OutsideShipmentParams {
+    fn add_to<'a>(&'a self, params: ActionQueryParams<'a>) -> ActionQueryParams<'a> {
+        ActionQueryParams { supplier: self.customer.as_deref(), delivery_note: self.delivery_note.as_deref(), ..params }
+    }
+}
+
 /// The parameters of a write-off of part of a pack.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct PartParams {

@@ -65,10 +65,13 @@ pub(crate) async fn act<P: OwnParams>(
         let warning =
             if kind == number::WARD_ISSUE { bulk::ward_warning(&app.node, member, params.site()?)? } else { None };
         let note = bulk::checked_text("note", params.note)?;
-        let is_handover =
-            matches!(kind, number::WARD_ISSUE | number::DISPENSE | number::DISPENSE_PARTLY | number::SHIP);
+        let is_handover = matches!(
+            kind,
+            number::WARD_ISSUE | number::DISPENSE | number::DISPENSE_PARTLY | number::SHIP | number::SHIP_OUTSIDE
+        );
         let scans: Vec<_> = items.iter().filter(|_| is_handover).map(|item| item.code().to_owned()).collect();
         let done = service::act(app.submitter(), request, items).await?;
+        let gap = block_in_place(|| service::custody_warning(&app.node, kind, &done));
         if let (Some(note), Some(SubmitStatus::Accepted(receipt))) = (note, &done.acted) {
             // If this fails, a retry with the same idempotency key finds the event and stores the note.
             block_in_place(|| service::notes::save(app.node.db(), member, recorded(receipt).index, note))?;
@@ -79,8 +82,9 @@ pub(crate) async fn act<P: OwnParams>(
         let moved =
             scans.iter().zip(&done.left_out).filter(|(_, refusal)| refusal.is_none()).map(|(scan, _)| scan.as_str());
         let outage = if is_handover { handover::outage_warning(&app.node) } else { None };
-        let found = [warning, outage, block_in_place(|| handover::scan_warning(&app.node, member, moved))];
-        return Ok(warnings::attach(build_response(&context, kind, done, order), found.into_iter().flatten()));
+        let mut found = Vec::from_iter([warning, gap, outage].into_iter().flatten());
+        found.extend(block_in_place(|| handover::scan_warnings(&app.node, member, moved)));
+        return Ok(warnings::attach(build_response(&context, kind, done, order), found));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app.node, request.call.caller, &items));
     let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };

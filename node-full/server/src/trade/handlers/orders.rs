@@ -106,6 +106,28 @@ pub(crate) async fn create_invoice(
     Ok(response::with_status(StatusCode::CREATED, &invoice))
 }
 
+/// Issues a credit note for an order.
+pub(crate) async fn create_credit_note(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    Path(name): Path<String>,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let new = request::json_with_names(&context, &bytes)?;
+    let note = orders::credit_notes::create(app.submitter(), &request::member_request(&context)?, &name, &new).await?;
+    Ok(response::with_status(StatusCode::CREATED, &note))
+}
+
+/// Lists an order's credit notes.
+pub(crate) async fn list_credit_notes(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    Path(name): Path<String>,
+) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| orders::credit_notes::list(&app.node, member, &name))?))
+}
+
 /// Lists an order's invoices.
 pub(crate) async fn list_invoices(
     State(app): State<SharedState>,

@@ -17,7 +17,7 @@ pub(super) fn incidents(inspector: &Inspector<'_>, event: &Event<'_>) -> Result<
     for identifier in &event.epcs {
         let IdentifierTarget::Pack(pack) = &identifier.named else { continue };
         let sighting = Sighting::named(&inspector.index, pack, identifier.lot.as_ref(), identifier.expiry)?;
-        incidents.extend(inspector.inspect(&sighting)?.map(|finding| Incident::suspect(finding, Some(kind))));
+        incidents.extend(inspector.inspect_use(&sighting, kind)?.map(|finding| Incident::suspect(finding, Some(kind))));
     }
     Ok(incidents)
 }

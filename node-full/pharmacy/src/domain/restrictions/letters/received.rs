@@ -22,7 +22,7 @@ use medproof_core::{
     leaf::{SafetyEntry, SafetyMeasure, SafetyScope, SafetyStatus},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::{api::problem::Problem, job::Job, permission::CARE_PROVIDERS};
+use medproof_platform::{api::problem::Problem, job::Job, permission::RECORDERS};
 use medproof_rules::body::RecallDepth;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,7 +35,7 @@ struct Reception<'a> {
     orders: Vec<&'a SafetyEntry>,
 }
 
-/// Brings the letters of the node's hospitals and pharmacies in line with a product's entries.
+/// Brings the letters of the node's wholesalers, hospitals and pharmacies in line with a product's entries.
 pub(crate) fn update(
     node: &Node,
     has_had: StockHistory,
@@ -43,7 +43,7 @@ pub(crate) fn update(
     entries: &[SafetyEntry],
 ) -> Result<(), Problem> {
     for member in node.author().members() {
-        if node.roles(member).is_ok_and(|roles| roles.iter().any(|role| CARE_PROVIDERS.contains(role))) {
+        if node.roles(member).is_ok_and(|roles| roles.iter().any(|role| RECORDERS.contains(role))) {
             let view = node.view();
             let orders = entries
                 .iter()

@@ -4,14 +4,22 @@ use crate::domain::stock::counted::service::returned_boxes;
 use crate::domain::{pack_history::HistoryReader, scanned::printed_data_mismatch, suspects::types::SuspectReason};
 use medproof_basics::error::Result;
 use medproof_core::{
+    event::EventKind,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId},
     leaf::{Leaf, State},
     scan::ScanInterpretation,
 };
 use medproof_ledger::index::{LedgerIndex, NO_ISSUER};
-use medproof_platform::{history::state_without_holds, submit::actor::RequestActor};
-use medproof_rules::{RefusedObjectKind, Rule, body::number, nmvs};
+use medproof_platform::{
+    history::{self, state_without_holds},
+    submit::actor::RequestActor,
+};
+use medproof_rules::{
+    RefusedObjectKind, Rule,
+    body::{OUTSIDE, number},
+    nmvs,
+};
 
 /// A pack that somebody tries to receive, issue or dispense.
 #[derive(Clone, Debug)]
@@ -31,7 +39,8 @@ pub struct Finding {
     pub(super) reason: SuspectReason,
     /// The rule that the pack breaks.
     pub(super) rule: Rule,
-    /// True if the ledger shows that another member dispensed the serial. Such a finding needs no confirmation.
+    /// True if the ledger shows that another member dispensed the serial, or received it from outside the network. Such a
+    /// finding needs no confirmation.
     pub(super) is_proven: bool,
 }
 
@@ -132,22 +141,33 @@ impl Inspector<'_> {
         Ok(is_recent && actor.is_some_and(|actor| actor.subject == subject))
     }
 
-    /// Returns the evidence against a pack that arrives although the ledger has it at another member.
-    pub(super) fn inspect_arrival(&self, sighting: &Sighting) -> Result<Option<Finding>> {
-        if let Some(finding) = self.inspect(sighting)? {
-            return Ok(Some(finding));
+    /// Like [`Self::inspect`], for an event of `kind`. A second receipt from outside the network is suspect too.
+    pub fn inspect_use(&self, sighting: &Sighting, kind: EventKind) -> Result<Option<Finding>> {
+        match self.inspect(sighting)? {
+            None if kind == number::RECEIVE => Ok(self.held_elsewhere(sighting)?.filter(|it| it.is_proven)),
+            found => Ok(found),
         }
+    }
+
+    /// Like [`Self::inspect`], at goods-in. A pack that the ledger has at another member is suspect too.
+    pub(super) fn inspect_arrival(&self, sighting: &Sighting) -> Result<Option<Finding>> {
+        self.inspect(sighting)?.map_or_else(|| self.held_elsewhere(sighting), |found| Ok(Some(found)))
+    }
+
+    fn held_elsewhere(&self, sighting: &Sighting) -> Result<Option<Finding>> {
         let Some(pack) = self.index.canonical_pack(&sighting.pack)? else { return Ok(None) };
         let path = self.index.paths().pack(&pack);
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Ok(None) };
-        let is_elsewhere =
-            !leaf.is_returned_outside() && self.index.pack_whereabouts(&path, &leaf)?.member != self.member;
-        Ok(is_elsewhere.then_some(Finding {
-            pack,
-            reason: SuspectReason::HeldElsewhere,
-            rule: Rule::HolderOther,
-            is_proven: false,
-        }))
+        if leaf.is_returned_outside()
+            || [self.member, OUTSIDE].contains(&self.index.pack_whereabouts(&path, &leaf)?.member)
+        {
+            return Ok(None);
+        }
+        // Nothing shows which of two packs from outside is the real one, so the first receiver must know at once.
+        let first = history::receipts_from_outside(&self.index, &path)?.pop();
+        let receiver = first.map(|at| self.index.sender(number::RECEIVE, at)).transpose()?;
+        let is_proven = receiver.is_some_and(|receiver| receiver != self.member);
+        Ok(Some(Finding { pack, reason: SuspectReason::HeldElsewhere, rule: Rule::HolderOther, is_proven }))
     }
 }
 

@@ -3,6 +3,7 @@
 //! A step is stored together with the alert that asks for it, and removed once the ledger has it. A report's request ID
 //! derives from the member, the pack and the reason, so no retry and no second node of the member records it twice.
 
+use super::CONFIRMED;
 use crate::domain::restrictions::stock_holds;
 use crate::domain::{
     restrictions::{holds, holds::Hold, publication},
@@ -55,12 +56,15 @@ impl Step {
         STEPS.insert(tx, self, &if self.action == QUARANTINE { alert.to_owned() } else { String::new() })
     }
 
-    fn request_id(&self) -> Digest {
-        body::idempotency(self.member, &sha256(&self.encoded()).0, STEPS.name().as_bytes())
+    /// Returns the report's ID. Each further confirmed alert about the pack changes it, so that its details travel too.
+    fn request_id(&self, view: &StoreView) -> Result<Digest> {
+        let confirmed = CONFIRMED.under(view, &(self.member, self.pack.clone())).total()?;
+        let further = if confirmed > 1 { (confirmed as u64).encoded() } else { Vec::new() };
+        Ok(body::idempotency(self.member, &sha256(&[self.encoded(), further].concat()).0, STEPS.name().as_bytes()))
     }
 
     fn is_reported(&self, view: &StoreView) -> Result<bool> {
-        Ok(LedgerIndex::new(view).find_by_request(self.member, &self.request_id())?.is_some())
+        Ok(LedgerIndex::new(view).find_by_request(self.member, &self.request_id(view)?)?.is_some())
     }
 }
 
@@ -90,7 +94,7 @@ impl Job for FollowUp<'_> {
         if !step.is_reported(&submitter.node.view())? {
             let reason = SuspicionReason::from_number(action).ok_or_else(|| STEPS.damaged())?;
             let act = Act::Suspicion(Suspicion { reason, packs: PackIdList(vec![pack]) });
-            holds::send(submitter, member, &EventBody::new(step.request_id(), act)).await?;
+            holds::send(submitter, member, &EventBody::new(step.request_id(&submitter.node.view())?, act)).await?;
         }
         Ok(Some(()))
     }

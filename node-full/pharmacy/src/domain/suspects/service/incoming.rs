@@ -8,7 +8,7 @@
 //! A member that sends too many reports fills only its own queue. No report is dropped: closing an alert admits the next.
 
 use super::suspect_pack;
-use crate::domain::{scanned::item_name, suspects::types::SuspectReason};
+use crate::domain::{restrictions::boxes, scanned::item_name, suspects::types::SuspectReason};
 use clap::ValueEnum;
 use medproof_basics::{
     alert::{Alert, storage as alert},
@@ -23,7 +23,7 @@ use medproof_core::{
 };
 use medproof_ledger::{genesis_file::Role, index::LedgerIndex, items::ItemReference, node::Node};
 use medproof_platform::{
-    projection,
+    history, projection,
     projection::{Cursor, Projection, events_of},
 };
 use medproof_rules::body::{Act, EventBody, Suspicion, number};
@@ -119,6 +119,11 @@ fn admit(node: &Node, tx: &Transaction<'_>, queue: QueueId) -> Result {
     for key in QUEUE.under(tx, &queue).limit(room).keys().collect::<Result<Vec<_>>>()? {
         let alert = alert(node, &LedgerIndex::new(&view), queue.0, key.1)?;
         alert.save(tx)?;
+        for pack in read(&LedgerIndex::new(&view), key.1)?.1.packs.0 {
+            if holder(&LedgerIndex::new(&view), &pack)? == Some(queue.0) {
+                boxes::note_report(tx, queue.0, &pack, &alert.id)?;
+            }
+        }
         if is_regulator(&LedgerIndex::new(&view), queue.0)? {
             CONTENTS_DUE.insert(tx, &(key.1, alert.id.clone()), &queue.0)?;
         }
@@ -165,11 +170,17 @@ pub(crate) fn read(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<(Memb
     }
 }
 
-/// Returns the issuers of a pack's product and lot, and the member that holds or has dispensed it.
+/// Returns the issuers of a pack's product and lot, the member that holds or has dispensed it, and those that have received it
+/// from outside the network.
 fn concerned(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Vec<MemberId>> {
     let of_product = index.product(&pack.product)?.map(|(_, product)| product.issuer);
     let lot = index.canonical_pack(pack)?.map(|pack| index.lot_of(&pack)).transpose()?.flatten();
-    Ok(of_product.into_iter().chain(lot.map(|lot| lot.issuer)).chain(holder(index, pack)?).collect())
+    let mut members =
+        Vec::from_iter(of_product.into_iter().chain(lot.map(|lot| lot.issuer)).chain(holder(index, pack)?));
+    for at in history::receipts_from_outside(index, &index.paths().pack(pack))? {
+        members.push(index.sender(number::RECEIVE, at)?);
+    }
+    Ok(members)
 }
 
 fn holder(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<MemberId>> {

@@ -220,6 +220,16 @@ pub struct OrderInvoiceList {
     pub invoices: Vec<OrderInvoice>,
 }
 
+/// The credit notes of an order.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CreditNoteList {
+    /// The credit notes whose documents this node has, oldest first. Their amounts are positive.
+    pub credit_notes: Vec<OrderInvoice>,
+    /// The invoices without the credited packs. One that is credited in full is left out.
+    pub net_invoices: Vec<OrderInvoice>,
+}
+
 /// The order that goods were compared with, and the result.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct OrderComparison {

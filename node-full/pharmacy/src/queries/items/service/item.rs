@@ -171,7 +171,7 @@ fn canonical(item: ItemId) -> CanonicalItem {
 
 /// Each action with the kind of event that it records, or for an undo the kind that it reverses. The most likely next
 /// step comes first.
-const ACTIONS: [(ItemAction, EventKind); 23] = [
+const ACTIONS: [(ItemAction, EventKind); 24] = [
     (ItemAction::Receive, number::RECEIVE),
     (ItemAction::Dispense, number::DISPENSE),
     (ItemAction::DispensePartly, number::DISPENSE_PARTLY),
@@ -184,6 +184,7 @@ const ACTIONS: [(ItemAction, EventKind); 23] = [
     (ItemAction::Quarantine, number::QUARANTINE),
     (ItemAction::Lock, number::LOCK),
     (ItemAction::Ship, number::SHIP),
+    (ItemAction::ShipOutside, number::SHIP_OUTSIDE),
     (ItemAction::ShipCancel, number::SHIP_CANCEL),
     (ItemAction::Return, number::RETURN),
     (ItemAction::ReturnOutside, number::RETURN_OUTSIDE),

@@ -81,7 +81,7 @@ impl<'a> Journey<'a> {
         if matches!(step.kind, number::RELEASE | number::UNLOCK) {
             entry.note = notes::read(&viewer.submitter.node.view(), own, step.position.0)?;
         }
-        if step.kind == number::RETURN_OUTSIDE && step.sender == own {
+        if matches!(step.kind, number::RETURN_OUTSIDE | number::SHIP_OUTSIDE) && step.sender == own {
             let request = body_at(&viewer.index(), step.position)?.idempotency;
             if let Some(MovementNote::Document(papers)) = MovementNote::find(&viewer.view, own, &request)? {
                 entry.note = Some(papers.join(" · "));

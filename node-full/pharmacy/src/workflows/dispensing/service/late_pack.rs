@@ -5,17 +5,22 @@ use crate::{
     domain::{
         pack_history::HistoryReader,
         restrictions::{
-            enforcement, handed_over, holds,
+            enforcement,
+            handed_over::{self, WAS_MISSING},
+            holds,
             usability::{Purpose, Usability},
         },
         stock::inventory::service::{
             book::StockBook,
-            holds::{MissingMark, missing_mark},
+            holds::{EffectiveState, MissingMark, missing_mark},
         },
     },
     workflows::dispensing::types::DispensingRecord,
 };
-use medproof_basics::db::{Json, Table};
+use medproof_basics::{
+    clock::day_of,
+    db::{Scope, Table, Transaction},
+};
 use medproof_core::{
     identity::{MemberId, PackId},
     leaf::State,
@@ -24,26 +29,33 @@ use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
 };
-use medproof_platform::{api::problem::Problem, submit::Submitter};
+use medproof_platform::{
+    api::problem::Problem,
+    job::{self, Job},
+    submit::Submitter,
+};
 use medproof_records::DispensingKey;
-use medproof_rules::body::{Act, Capacity, EventBody, HANDED_OVER, Release};
+use medproof_rules::body::{Act, Capacity, EventBody, HANDED_OVER, PackHoldReason, Release};
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 
-/// Returns `None` for any other request, and for a pack with a hold of its own.
+/// Returns `None` for any other request, and for all of a pack that staff have put on hold.
 pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
     let Handout { node, records, call, submitter, .. } = *handout;
     let member = call.caller.member;
     let Some(late) = handout.late else { return Ok(None) };
+    restore_missing(submitter, member, pack).await?;
     let Some(first) = block_in_place(|| preparation(handout, pack, late.time_ms))? else { return Ok(None) };
     let amount = handout.amount_from_pack(&LedgerIndex::new(&node.view()), pack)?;
     let (amount, goods) = handout.goods_from_pack(pack, amount)?;
     let key = DispensingKey::new(member, &call.id, &LedgerIndex::new(&node.view()).paths().pack(pack));
     handout.link_async(&key, &goods).await?;
     let mark = block_in_place(|| Ok::<_, Problem>(missing_mark(&StockBook::open(node, member)?, member, pack)?))?;
-    node.db().write(member, |tx| WAS_MISSING.set(tx, &(member, pack.clone()), mark.as_ref()))?;
     let send = async {
         let _guard = submitter.outbox.hold(&[CanonicalItem::Pack(pack.clone())]).await?;
+        if let Some(MissingMark { stocktake, .. }) = mark.filter(|_| !first.is_empty()) {
+            node.db().write(member, |tx| WAS_MISSING.insert(tx, &(member, pack.clone()), &stocktake))?;
+        }
         for act in first {
             holds::send(submitter, member, &EventBody::new(call.step(b"release").id, act)).await?;
         }
@@ -60,22 +72,55 @@ pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Opt
     block_in_place(|| completed(node, records, pack, &call.id)).map(Some)
 }
 
-/// Quarantines a missing pack again, if the late entry that explained it has failed or been undone.
+/// Runs [`MissingAgain`] for a pack, so that a request answers only once the ledger is in line.
 pub(super) async fn restore_missing(submitter: Submitter<'_>, member: MemberId, pack: &PackId) -> Result<(), Problem> {
-    let Submitter { node, .. } = submitter;
-    let key = (member, pack.clone());
-    let Some(mark) = WAS_MISSING.get(&node.view(), &key)? else { return Ok(()) };
-    if LedgerIndex::new(&node.view()).quantity_left(pack)? == Some(0) {
-        return Ok(());
-    }
-    holds::quarantine(submitter, member, std::slice::from_ref(pack), holds::Hold::Contract).await?;
-    node.db().write(member, |tx| {
-        MissingMark { position: node.view().log_size().0, ..mark }.save(tx, member, pack)?;
-        Ok(WAS_MISSING.remove(tx, &key)?)
-    })
+    job::run(submitter.node.db(), &MissingAgain(submitter), &(member, pack.clone())).await.map(drop)
 }
 
-/// Lists the events that must come first, if only the pack's batch is blocked or a stocktake has missed the pack.
+/// The job that quarantines a missing pack again, if the late entry that explained it fails or is undone. It waits for as long
+/// as an undo is possible.
+pub struct MissingAgain<'a>(pub Submitter<'a>);
+
+impl Job for MissingAgain<'_> {
+    type Key = (MemberId, PackId);
+    type Intent = u64;
+    /// The stocktake, if the pack is in quarantine again.
+    type Output = Option<u64>;
+
+    const PENDING: Table<Self::Key, u64> = WAS_MISSING;
+
+    fn scope((member, _): &Self::Key) -> Scope {
+        (*member).into()
+    }
+
+    async fn advance(&self, (member, pack): &Self::Key, stocktake: &u64) -> Result<Option<Self::Output>, Problem> {
+        let node = self.0.node;
+        let read = || -> Result<_, Problem> {
+            let view = node.view();
+            let index = LedgerIndex::new(&view);
+            let leaf = HistoryReader::new(&index).read(pack)?.leaf;
+            Ok((holds::is_in_stock(&index, *member, &index.paths().pack(pack), &leaf)?, leaf))
+        };
+        let (is_in_stock, leaf) = read()?;
+        if !is_in_stock {
+            return Ok((day_of(node.clock().now()).0 > leaf.since.0 + MAX_UNDO_DAYS).then_some(None));
+        }
+        // This waits for a late entry that is being sent, which may empty the pack.
+        let cause = (holds::Hold::Contract, PackHoldReason::Inspection);
+        holds::quarantine_for(self.0, *member, std::slice::from_ref(pack), cause).await?;
+        let (is_in_stock, leaf) = read()?;
+        Ok((is_in_stock && holds::is_quarantined(&leaf)).then_some(Some(*stocktake)))
+    }
+
+    fn finish(&self, tx: &Transaction<'_>, (member, pack): &Self::Key, stocktake: Option<u64>) -> Result<(), Problem> {
+        let Some(stocktake) = stocktake else { return Ok(()) };
+        let position = self.0.node.view().log_size().0;
+        Ok(MissingMark { stocktake, position, is_found: false }.save(tx, *member, pack)?)
+    }
+}
+
+/// Lists the events that must come first, if only the pack's batch is blocked, a stocktake has missed the pack, or a
+/// part of it stays.
 fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Option<Vec<Act>>, Problem> {
     let Handout { node, call, .. } = *handout;
     let member = call.caller.member;
@@ -87,7 +132,9 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
     let is_all = handout.amount_from_pack(&index, pack)?.is_none_or(|amount| amount.get() == booked.units);
     let mark = missing_mark(&book, member, pack)?;
     let is_missing = is_all && mark.is_some_and(|mark| !mark.is_found);
-    if (!is_missing && usability.require(&pack.product, &booked.lot, Purpose::HandOut).is_ok())
+    // The rest of an opened pack keeps its holds.
+    let is_held_rest = !is_all && EffectiveState::of(&index, pack)?.is_some_and(|state| state.holds != 0);
+    if (!is_missing && !is_held_rest && usability.require(&pack.product, &booked.lot, Purpose::HandOut).is_ok())
         || usability.require_box(pack).is_err()
         || node.ledger().rules_version(index.view())? < 5
         || index.packed_in(&index.paths().pack(pack))?.is_some()
@@ -97,7 +144,7 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
         return Ok(None);
     }
     let state = HistoryReader::new(&index).read(pack)?.leaf.state.known();
-    if matches!(state, Some(State::Active | State::PartlyDispensed)) {
+    if is_held_rest || matches!(state, Some(State::Active | State::PartlyDispensed)) {
         return Ok(Some(Vec::new()));
     }
     let items = items::resolve(&index, Capacity::Holder, &[ItemReference::Pack(pack.clone())])?.items;
@@ -107,5 +154,5 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
     Ok(is_releasable.then(|| vec![release]))
 }
 
-/// The marks of the missing packs that a late entry has explained.
-const WAS_MISSING: Table<(MemberId, PackId), Json<MissingMark>> = Table::new("late-missing-pack");
+/// The longest undo period that a chain can set.
+const MAX_UNDO_DAYS: u32 = 30;

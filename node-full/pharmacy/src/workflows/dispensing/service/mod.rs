@@ -14,7 +14,7 @@ pub mod counted;
 pub mod counted_box;
 pub mod counted_correction;
 mod late;
-mod late_pack;
+pub mod late_pack;
 pub mod lost;
 mod record;
 pub mod reported;
@@ -35,7 +35,7 @@ use crate::{
         pack_history as history,
         pack_history::HistoryReader,
         prescriptions::entry::patient_id,
-        restrictions::{handed_over::REFUSED, letters::unidentified},
+        restrictions::handed_over::REFUSED,
         scanned,
         settings::{self, PharmacySettings},
         stock::{
@@ -130,15 +130,15 @@ impl Handout<'_> {
         self.amount_from(own::pack_contents_of(index, self.call.caller.member, &pack.product, full)?)
     }
 
-    /// Returns true if the goods cannot be told from the medicine of a recall letter.
-    fn is_unidentified(&self, done: &DispensingRecord) -> Result<bool, Problem> {
-        let (member, view) = (self.call.caller.member, self.node.view());
-        let index = LedgerIndex::new(&view);
-        if let Some(dispensing) = counted::booking_of(self.node, member, done)? {
-            let (_, batch) = dispensing.entry_and_batch(self.node)?;
-            return Ok(unidentified::has_question(index, member, &batch.product, &batch.lot)?);
-        }
-        Ok(handover::scan_warning(self.node, member, [self.request.code.as_str()]).is_some())
+    /// Returns the warnings about goods that may be recalled or falsified.
+    fn doubts(&self, done: &DispensingRecord) -> Result<Vec<Warning>, Problem> {
+        let member = self.call.caller.member;
+        Ok(match counted::booking_of(self.node, member, done)? {
+            Some(dispensing) => {
+                handover::booking_warnings(self.node, member, &[dispensing.entry_and_batch(self.node)?.0])
+            }
+            None => handover::scan_warnings(self.node, member, [self.request.code.as_str()]),
+        })
     }
 
     /// Builds a demand on counted stock.
@@ -193,9 +193,8 @@ pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
     }
     let repeat = counted::repeat_warning(submitter.node, records, call.caller.member, &done);
     done.warnings.extend(repeat.ok().flatten());
-    if handout.is_unidentified(&done).unwrap_or(true) {
-        done.warnings.insert(0, Warning::UnidentifiedMedicine);
-    }
+    let doubts = handout.doubts(&done).unwrap_or_else(|_| vec![Warning::UnidentifiedMedicine]);
+    done.warnings.splice(..0, doubts);
     handout.report_check(&mut done)?;
     Ok(done)
 }

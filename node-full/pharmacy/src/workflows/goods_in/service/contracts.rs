@@ -35,7 +35,9 @@ pub(super) fn check(node: &Node, member: MemberId, plan: &mut Plan) -> Result {
         };
         let objections = match known.entry((kind, line.contents.clone())) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(preview::objections(node, index, member, kind, lots(index, line)?)?),
+            Entry::Vacant(entry) => {
+                entry.insert(preview::objections(node, index, member, (kind, None), lots(index, line)?)?)
+            }
         };
         for objection in objections.iter() {
             let reason = OverrideRequest::reason_for(objection.contract);
@@ -75,5 +77,5 @@ pub(super) fn objects(node: &Node, member: MemberId, plan: &Plan) -> Result<bool
         return Ok(false);
     }
     let lots = plan.lines.iter().map(|line| lots(index, line)).collect::<Result<Vec<_>>>()?.concat();
-    Ok(!preview::objections(node, index, member, number::PACK_RECORD, lots)?.is_empty())
+    Ok(!preview::objections(node, index, member, (number::PACK_RECORD, None), lots)?.is_empty())
 }

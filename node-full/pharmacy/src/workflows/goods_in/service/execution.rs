@@ -17,6 +17,7 @@ use super::{
 use crate::{
     domain::{
         prices::costs::{OPENING_RECEIPTS, RECEIPT_OF_ENTRY},
+        restrictions::notices,
         stock::{
             counted::{
                 service::{self as bulk, delivery_note::NotedBatch},
@@ -29,6 +30,7 @@ use crate::{
     workflows::goods_in::types::{GoodsReceipt, NewDelivery, ReceiptAction},
 };
 use medproof_basics::{
+    alert::Alert,
     caller::{Caller, StaffRole},
     code::Code,
     db::{Json, Scope, Table, Transaction},
@@ -40,9 +42,9 @@ use medproof_core::{
     identity::{MemberId, ProductCode},
     leaf::ContractId,
 };
-use medproof_ledger::{contracts::OverrideRequest, index::LedgerIndex, local_changes::LocalChange};
+use medproof_ledger::{contracts::OverrideRequest, index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::{
-    api::{invalid::parameter, names, problem::Problem},
+    api::{invalid::parameter, names, problem::Problem, warning::Warning},
     contract_log::record_objection,
     countersigner, job,
     job::Job,
@@ -50,7 +52,8 @@ use medproof_platform::{
 };
 use medproof_rules::body::idempotency;
 use serde::{Deserialize, Serialize};
-use std::sync::OnceLock;
+use serde_json::json;
+use std::{collections::BTreeSet, sync::OnceLock};
 use tokio::task::block_in_place;
 
 /// The job.
@@ -241,6 +244,7 @@ impl<'a> Receiving<'a> {
         })?;
         entries.iter().try_for_each(|entry| RECEIPT_OF_ENTRY.insert(tx, &(member, entry.number), &request))?;
         mark_scanned(tx, member, &stored.receipt)?;
+        alert_to_reports(tx, self.submitter.node, member, plan)?;
         let goods = ordered_goods(&stored.receipt)?;
         if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
             purchase.book_receipt(tx, &request, &goods, progress.override_reason.as_deref())?;
@@ -253,6 +257,21 @@ impl<'a> Receiving<'a> {
         stored.resumed_ms = self.requested_in.is_none().then_some(now.0);
         Ok(RECEIPTS.insert(tx, key, &stored)?)
     }
+}
+
+/// Raises the alerts that the member has missed, because it had none of a batch when its recall was reported.
+fn alert_to_reports(tx: &Transaction<'_>, node: &Node, member: MemberId, plan: &Plan) -> Result<(), Problem> {
+    let warned = plan.lines.iter().filter(|line| line.warning == Some(Warning::RecallReported));
+    let batches = BTreeSet::from_iter(warned.flat_map(|line| &line.contents).map(|(product, lot, _)| (product, lot)));
+    for (product, lot) in batches {
+        if let Some(cause) = notices::foreign_report(&LedgerIndex::new(&node.view()), member, product, lot)? {
+            let details =
+                json!({ "item": { "product": names::product_text(product), "lot": lot.as_str() }, "cause": cause });
+            let alert = Alert::new("stock", Code::NodeRecallReported.as_str(), node.clock().now(), details)?;
+            alert.for_member(member).save_unless_duplicate(tx)?;
+        }
+    }
+    Ok(())
 }
 
 /// Notes the batches of the scanned packs, so that nobody counts them again under the delivery note.

@@ -30,7 +30,7 @@ use medproof_core::{
 };
 use medproof_ledger::{
     index::{
-        ItemRow, LedgerIndex, NO_ISSUER, StockStatus,
+        ItemRow, LedgerIndex, NO_ISSUER, PackStanding, StockStatus,
         project::{pack_stock_status, unit_stock_status},
     },
     items::ItemReference,
@@ -40,7 +40,10 @@ use medproof_platform::{
     api::{names::parameter, problem::Problem, warning::Warning},
     history,
 };
-use medproof_rules::{ItemId, RefusedObjectKind, Rule, body::SiteId};
+use medproof_rules::{
+    ItemId, RefusedObjectKind, Rule,
+    body::{OUTSIDE, SiteId},
+};
 use std::{
     collections::{BTreeMap, HashSet},
     num::{NonZeroU16, NonZeroU32},
@@ -100,6 +103,7 @@ impl Plan {
             is_counted: false,
             is_returned: false,
             is_blocked: false,
+            is_from_outside: false,
             plan: Self::default(),
             given: Given::default(),
             spellings: LotSpellings::default(),
@@ -185,6 +189,8 @@ pub(super) struct Planner<'a> {
     pub(super) is_returned: bool,
     /// Whether the current line is received despite a restriction.
     is_blocked: bool,
+    /// Whether the current line is a member's pack that has been outside the network.
+    is_from_outside: bool,
     pub(super) plan: Plan,
     pub(super) given: Given,
     pub(super) spellings: LotSpellings,
@@ -202,7 +208,14 @@ impl Planner<'_> {
             // The lines of its packs create this case.
             return self.require_free_case(sscc).map(|()| ReceiptAction::InStock);
         }
-        let Some((unit, leaf)) = self.live_unit(sscc)? else { return Err(Problem::new(Code::RequestOutsideCase)) };
+        let Some((unit, leaf)) = self.live_unit(sscc)? else {
+            let problem = Problem::new(Code::RequestOutsideCase);
+            return Err(if self.index.unit(sscc)?.is_some() {
+                problem.because("invalid.case-dissolved")
+            } else {
+                problem
+            });
+        };
         let path = self.index.paths().unit(unit);
         let holder = self.index.unit_whereabouts(&path, &leaf)?.member;
         let action = self.arrival(&path, holder, (unit_stock_status(&leaf), leaf.state), RefusedObjectKind::Unit)?;
@@ -252,6 +265,7 @@ impl Planner<'_> {
         self.is_counted = matches!(&parsed, Ok(ParsedLine::Goods(goods)) if goods.serial.is_none());
         self.is_returned = false;
         self.is_blocked = false;
+        self.is_from_outside = false;
         let mut planned = PlannedLine {
             goods: None,
             medicine: None,
@@ -275,9 +289,14 @@ impl Planner<'_> {
                 ParsedLine::Goods(goods) => self.goods(goods, line, &mut planned),
             }
         });
-        if self.is_returned && self.is_blocked {
+        if planned.outcome.is_ok() && (self.is_returned || self.is_from_outside) && self.is_blocked {
             planned.site = location::store(self.node);
             planned.warning = Some(Warning::BlockedReturn);
+        } else if planned.outcome.is_ok() && self.is_reported(&planned) {
+            planned.warning =
+                planned.warning.filter(|it| *it == Warning::PossiblyRecalled).or(Some(Warning::RecallReported));
+        } else if planned.outcome.is_ok() && self.is_from_outside {
+            planned.warning = planned.warning.or(Some(Warning::CustodyGap));
         }
         planned
     }
@@ -371,7 +390,7 @@ impl Planner<'_> {
     /// Returns the action for a pack that is on the ledger, and fills in its batch. Returns `None` for a free serial.
     fn registered_pack(&mut self, pack: PackId, goods: &mut Goods) -> Result<Option<ReceiptAction>, Problem> {
         let path = self.index.paths().pack(&pack);
-        self.given.require_first(ItemReference::Pack(pack))?;
+        self.given.require_first(ItemReference::Pack(pack.clone()))?;
         let leaf = match self.index.leaf(&path)? {
             Some(Leaf::Pack(leaf)) if !leaf.is_taken_back() => leaf,
             Some(Leaf::Pack(_)) | None => return Ok(None),
@@ -393,15 +412,24 @@ impl Planner<'_> {
         if leaf.is_returned_outside() {
             return Ok(None);
         }
-        let holder = self.index.pack_whereabouts(&path, &leaf)?.member;
+        let PackStanding { holder, status, .. } = self.index.pack_standing(&path, &leaf)?;
+        if holder == OUTSIDE && status == StockStatus::InTransit {
+            self.is_from_outside = true;
+            self.is_returned = returns::has_sent(&self.index, self.member, &pack, LeafIndex(u64::MAX))?;
+            self.is_blocked = returns::is_faulty(&self.index, &path)?;
+            return Ok(Some(ReceiptAction::Receive));
+        }
         let action = self.arrival(&path, holder, (pack_stock_status(&leaf), leaf.state), RefusedObjectKind::Pack);
-        action.map(Some).map_err(|problem| {
-            if holder == self.member {
-                problem
-            } else {
-                problem.because("invalid.serial-elsewhere").advise("advice.serial-elsewhere")
-            }
-        })
+        let from_outside = history::receipts_from_outside(&self.index, &path)?.pop();
+        if holder != self.member {
+            let advice = if from_outside.is_some() { "advice.second-receipt" } else { "advice.serial-elsewhere" };
+            return action.map(Some).map_err(|problem| problem.because("invalid.serial-elsewhere").advise(advice));
+        }
+        // A delivery is planned again after its receipt, and a pack that has come back must still pass then.
+        if let Some(at) = from_outside.filter(|_| status == StockStatus::Held) {
+            self.is_returned |= returns::has_sent(&self.index, self.member, &pack, at)?;
+        }
+        action.map(Some)
     }
 
     /// Checks that an item on the ledger is on its way to the member, or already there.

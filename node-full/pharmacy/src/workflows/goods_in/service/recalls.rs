@@ -1,11 +1,14 @@
 //! Checks arriving goods for what their batch number alone does not show: the box, the date and the medicine's name.
 
-use super::{line::Goods, plan::Planner};
+use super::{
+    line::Goods,
+    plan::{PlannedLine, Planner},
+};
 use crate::{
     domain::restrictions::{
         boxes,
         letters::{store, types::RecallLetter, unidentified},
-        matching,
+        matching, notices,
         usability::{RecalledSerials, Restriction},
     },
     workflows::goods_in::types::DeliveryLine,
@@ -23,6 +26,7 @@ use std::collections::HashMap;
 pub(super) struct RecallCache {
     serials: HashMap<ProductCode, RecalledSerials>,
     warnings: HashMap<(ProductCode, Lot), Option<Warning>>,
+    reported: HashMap<(ProductCode, Lot), bool>,
     letters: Option<Vec<RecallLetter>>,
 }
 
@@ -89,6 +93,14 @@ impl Planner<'_> {
         };
         self.recalls.warnings.insert(batch, warning);
         Ok(warning)
+    }
+
+    /// Returns true if another member has reported a recall of one of the line's batches, or if that cannot be read.
+    pub(super) fn is_reported(&mut self, line: &PlannedLine) -> bool {
+        line.contents.iter().any(|(product, lot, _)| {
+            let read = || !matches!(notices::foreign_report(&self.index, self.member, product, lot), Ok(None));
+            *self.recalls.reported.entry((product.clone(), lot.clone())).or_insert_with(read)
+        })
     }
 
     /// Notes the letters whose medicine cannot be told from the goods.

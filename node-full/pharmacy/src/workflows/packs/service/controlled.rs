@@ -24,6 +24,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
                 | number::SAMPLE
                 | number::TAKE_BACK
                 | number::SHIP
+                | number::SHIP_OUTSIDE
                 | number::RETURN
                 | number::RETURN_OUTSIDE
                 | number::EXPORT

@@ -28,6 +28,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             let may_proceed = matches!(code, None | Some(Code::NodeUndoSingle));
             let problem = if may_proceed { self.undo_refusal(&mut histories, item, entry)? } else { None };
             let problem = problem.or_else(|| code.map(|code| Problem::new(code).of_kind(self.kind)));
+            let problem = self.write_off_refusal(index, item, problem)?;
             found.extend(problem.map(|problem| (*position, problem)));
         }
         found.extend(returns::refusals(

@@ -31,16 +31,15 @@ use medproof_basics::{
 use medproof_core::{
     event::{Event, EventKind},
     hash::Digest,
-    log::LeafIndex,
 };
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
-    node::SubmitStatus,
+    node::{Node, SubmitStatus},
 };
 use medproof_platform::{
-    api::{names::parameter, problem::Problem},
-    history, job,
+    api::{names::parameter, problem::Problem, warning::Warning},
+    history,
     submit::{Submitter, actor, actor::RequestActor, call::MemberRequest, outbox::ItemLockGuard},
 };
 use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, EventPackRef, number};
@@ -101,12 +100,22 @@ pub async fn act<S: ActionParams<Error = Problem>>(
     if kind == number::QUARANTINE {
         action.keep_in_quarantine(&entries)?;
     }
-    let inspection = ReturnInspection(submitter);
-    let key = (kind == number::RECEIVE && action.has_returned_item(&entries)?).then_some((call.caller.member, call.id));
-    key.iter().try_for_each(|key| inspection.queue(key))?;
     let acted = action.act(&mut entries).await?;
-    job::run_each(submitter.node.db(), &inspection, Vec::from_iter(key)).await?;
+    if kind == number::RECEIVE {
+        ReturnInspection(submitter).resume().await;
+    }
     Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
+}
+
+/// Warns if a receipt has packs that come from outside the network. The event is recorded, so a failed read is no error.
+pub fn custody_warning(node: &Node, kind: EventKind, done: &ActionResult) -> Option<Warning> {
+    let (number::RECEIVE, Some(SubmitStatus::Accepted(receipt))) = (kind, &done.acted) else { return None };
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let has_gap = |item: &CanonicalItem| {
+        history::receipts_from_outside(&index, &item.path(&index.paths())).is_ok_and(|it| it.contains(&receipt.index))
+    };
+    items::affected_by(&history::act_at(&index, receipt.index).ok()?).iter().any(has_gap).then_some(Warning::CustodyGap)
 }
 
 /// Returns the reason why the action would refuse one pack, and raises its alert. Sends nothing.
@@ -164,22 +173,6 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             block_in_place(|| self.raise_alerts(entries))?;
         }
         Ok(acted)
-    }
-
-    /// Returns true if a receipt that is not on the ledger yet has an item that came back from a customer.
-    fn has_returned_item(&self, entries: &[ParsedItem]) -> Result<bool, Problem> {
-        let view = self.submitter.node.view();
-        let index = LedgerIndex::new(&view);
-        for (item, _) in entries.iter().filter_map(|entry| entry.read.as_ref().ok()) {
-            let path = match item {
-                ItemReference::Pack(pack) => index.canonical_pack(pack)?.map(|pack| index.paths().pack(&pack)),
-                ItemReference::Unit(sscc) => index.unit(*sscc)?.map(|unit| index.paths().unit(unit)),
-            };
-            if path.map_or(Ok(false), |path| history::is_returned(&index, &path, LeafIndex(u64::MAX)))? {
-                return Ok(self.call.sent_before(self.submitter.node)?.is_none());
-            }
-        }
-        Ok(false)
     }
 
     /// Keeps the scanned packs in quarantine after a recall notice. The ledger refuses a second quarantine, so it would

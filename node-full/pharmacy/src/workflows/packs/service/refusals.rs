@@ -3,6 +3,7 @@
 use super::{PackAction, entry::ParsedItem};
 use crate::domain::{
     action::ActionParams,
+    restrictions::handed_over,
     suspects::{
         service as suspects,
         service::{Incident, Inspector, Sighting},
@@ -21,8 +22,13 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Rewords a refusal whose general message would mislead.
     pub(super) fn explain(&self, entry: &ParsedItem, problem: Problem) -> Result<Problem> {
         Ok(match problem.known() {
-            Some(Code::Rule(Rule::State(State::InTransit, _))) if self.kind == number::SHIP => {
+            Some(Code::Rule(Rule::State(State::InTransit, _)))
+                if matches!(self.kind, number::SHIP | number::SHIP_OUTSIDE) =>
+            {
                 problem.advise("advice.shipped-before")
+            }
+            Some(Code::Rule(Rule::UnitTooDeep)) if self.kind == number::SHIP_OUTSIDE => {
+                problem.because("invalid.pallet-outside").advise("advice.pallet-outside")
             }
             Some(Code::Rule(Rule::State(State::Exported, _))) if self.is_returned_outside(entry)? => {
                 // A repeated return is a slip, but any other use of the pack still deserves its alert.
@@ -32,6 +38,25 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
             _ => problem,
         })
+    }
+
+    /// Names a due write-off as the cause of a hold. It also prevents a release, which would show the pack as usable.
+    pub(super) fn write_off_refusal(
+        &self,
+        index: &LedgerIndex<'_>,
+        item: &CanonicalItem,
+        problem: Option<Problem>,
+    ) -> Result<Option<Problem>> {
+        let is_held =
+            problem.as_ref().map_or(self.kind == number::RELEASE, |it| it.known() == Some(Code::NodeStockHeld));
+        if let (true, CanonicalItem::Pack(pack)) = (is_held, item)
+            && handed_over::needs_write_off(index, self.call.caller.member, pack)?
+        {
+            return Ok(Some(
+                Problem::new(Code::NodeStockHeld).because("invalid.write-off-due").advise("advice.write-off-due"),
+            ));
+        }
+        Ok(problem)
     }
 
     /// Returns the places of the items with packs of the lot that a contract refused. The contract judged them together,
@@ -90,7 +115,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
             let is_use =
                 matches!(self.kind, number::RECEIVE | number::WARD_ISSUE | number::DISPENSE | number::DISPENSE_PARTLY);
-            if is_use && let Some(finding) = inspector.inspect(&sighting)? {
+            if is_use && let Some(finding) = inspector.inspect_use(&sighting, self.kind)? {
                 return Ok(Some(Incident::suspect(finding, Some(self.kind))));
             }
         }

@@ -7,84 +7,121 @@ use crate::domain::{
     },
     trade::service::returns::{is_fault, is_faulty},
 };
-use medproof_basics::db::{Scope, Table};
+use medproof_basics::{
+    db::{Scope, Table, Transaction},
+    error::Result as NodeResult,
+};
 use medproof_core::{
-    hash::Digest,
     identity::{MemberId, PackId},
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, items, node::Node};
-use medproof_platform::{api::problem::Problem, history, job::Job, submit::Submitter};
-use medproof_rules::body::{Act, ReturnReason};
+use medproof_platform::{
+    api::problem::Problem,
+    history,
+    job::{self, Job},
+    projection::{self, Cursor, Projection, events_of},
+    submit::Submitter,
+};
+use medproof_rules::body::{Act, Return, ReturnOutside, ReturnReason, number};
 use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 
 /// Gives a return the reason "quality" if its sender has blocked one of its batches, because the seller cannot see that.
 pub(super) fn state_hold(node: &Node, member: MemberId, act: &mut Act) -> Result<(), Problem> {
-    if !matches!(act, Act::Return(it) if !is_fault(it.reason)) {
+    let returned = items::affected_by(act);
+    let (Act::Return(Return { reason, .. }) | Act::ReturnOutside(ReturnOutside { reason, .. })) = act else {
+        return Ok(());
+    };
+    if is_fault(*reason) {
         return Ok(());
     }
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut batches = BTreeSet::new();
-    for pack in history::packs_at(&index, items::affected_by(act), LeafIndex(u64::MAX))? {
+    for pack in history::packs_at(&index, returned, LeafIndex(u64::MAX))? {
         batches.extend(index.lot_of(&pack)?.map(|leaf| (pack.product, leaf.lot)));
     }
     for (product, lot) in batches {
         let found = Usability::new(node, index, member).restrictions(&product, &lot)?;
-        if let Act::Return(fields) = act
-            && found.iter().any(|it| !matches!(it, Restriction::Ledger { .. }))
-        {
-            fields.reason = ReturnReason::Quality;
+        if found.iter().any(|it| !matches!(it, Restriction::Ledger { .. })) {
+            *reason = ReturnReason::Quality;
         }
     }
     Ok(())
 }
 
-/// The job. Its key is the request that receives the packs, and its intent is the time at which it stops waiting for that.
+/// The job, and the projection that stores one for each receipt of such packs. Its key is the receipt's log index.
 pub struct ReturnInspection<'a>(pub Submitter<'a>);
 
 impl ReturnInspection<'_> {
-    /// Stores the job before the receipt is sent.
-    pub(super) fn queue(&self, key: &(MemberId, Digest)) -> Result<(), Problem> {
-        let deadline_ms = self.0.node.clock().now().0 + MAX_WAIT_MS;
-        Ok(self.0.node.db().write(key.0, |tx| Self::PENDING.insert(tx, key, &deadline_ms))?)
+    /// Inspects the receipts that are new on the ledger, whichever route has sent them.
+    pub async fn resume(&self) {
+        if let Err(error) = block_in_place(|| projection::catch_up(self.0.node, self)) {
+            tracing::error!(code = error.code().as_str(), "receipts were not checked for faulty returns");
+        }
+        job::resume_all(self.0.node.db(), self).await;
     }
 
-    fn received_packs(&self, (member, request): &(MemberId, Digest)) -> Result<Option<Vec<PackId>>, Problem> {
-        let view = self.0.node.view();
-        let index = &LedgerIndex::new(&view);
-        let Some(at) = index.find_by_request(*member, request)? else { return Ok(None) };
-        let mut faulty = Vec::new();
-        for item in items::affected_by(&history::act_at(index, at)?) {
-            faulty.extend(is_faulty(index, &item.path(&index.paths()))?.then_some(item));
+    /// Skips the receipts of an earlier release, whose packs staff have already judged. Call it before the node sends events.
+    pub fn start(node: &Node) -> NodeResult {
+        CURSOR.start_at(node, node.view().log_size().0)
+    }
+}
+
+impl Projection for ReturnInspection<'_> {
+    fn cursor(&self) -> Cursor {
+        CURSOR
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> NodeResult<Vec<u64>> {
+        events_of(index, &[number::RECEIVE], first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> NodeResult {
+        let member = index.sender(number::RECEIVE, LeafIndex(position))?;
+        if self.0.node.author().members().contains(&member) && !faulty_packs(index, LeafIndex(position))?.is_empty() {
+            Self::PENDING.insert(tx, &position, &member)?;
         }
-        Ok(Some(history::packs_at(index, faulty, at)?))
+        Ok(())
     }
 }
 
 impl Job for ReturnInspection<'_> {
-    type Key = (MemberId, Digest);
-    type Intent = u64;
+    type Key = u64;
+    type Intent = MemberId;
     type Output = ();
 
-    const PENDING: Table<Self::Key, u64> = Table::new("return-inspection");
+    const PENDING: Table<u64, MemberId> = Table::new(TABLE);
 
-    fn scope((member, _): &Self::Key) -> Scope {
-        (*member).into()
+    fn scope(_: &u64) -> Scope {
+        TABLE.into()
     }
 
-    async fn advance(&self, key: &Self::Key, deadline_ms: &u64) -> Result<Option<()>, Problem> {
-        let Some(packs) = block_in_place(|| self.received_packs(key))? else {
-            return Ok((self.0.node.clock().now().0 > *deadline_ms).then_some(()));
-        };
+    async fn advance(&self, position: &u64, member: &MemberId) -> Result<Option<()>, Problem> {
+        let packs = block_in_place(|| faulty_packs(&LedgerIndex::new(&self.0.node.view()), LeafIndex(*position)))?;
         let mut is_done = true;
         for chunk in packs.chunks(holds::BATCH_SIZE) {
-            is_done &= holds::quarantine(self.0, key.0, chunk, Hold::Contract).await?;
+            is_done &= holds::quarantine(self.0, *member, chunk, Hold::Contract).await?;
         }
         Ok(is_done.then_some(()))
     }
 }
 
-/// Maximum time for which the ledger accepts a signed event.
-const MAX_WAIT_MS: u64 = 7 * 86_400_000;
+/// Lists the packs that the receipt `at` takes back as faulty, except those that staff have released since.
+fn faulty_packs(index: &LedgerIndex<'_>, at: LeafIndex) -> NodeResult<Vec<PackId>> {
+    let mut faulty = Vec::new();
+    for item in items::affected_by(&history::act_at(index, at)?) {
+        faulty.extend(is_faulty(index, &item.path(&index.paths()))?.then_some(item));
+    }
+    let mut packs = Vec::new();
+    for pack in history::packs_at(index, faulty, at)? {
+        let steps = index.custody(&index.paths().pack(&pack))?;
+        let is_released = steps.iter().any(|(it, step)| *it > at && step.entry().kind == number::RELEASE);
+        packs.extend((!is_released).then_some(pack));
+    }
+    Ok(packs)
+}
+
+const TABLE: &str = "faulty-return-job";
+const CURSOR: Cursor = Cursor::new("faulty-return-cursor", TABLE);

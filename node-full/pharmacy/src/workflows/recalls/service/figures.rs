@@ -35,7 +35,7 @@ use medproof_platform::{
     permission::CARE_PROVIDERS,
 };
 use medproof_records::PatientRecordStore;
-use medproof_rules::Rule;
+use medproof_rules::{Rule, body::OUTSIDE};
 use std::collections::BTreeMap;
 
 /// The lots that a request asks about, under each of a member's codes for the medicine.
@@ -134,7 +134,15 @@ fn count_packs(
         for member in journey.returned_by.iter().filter(|member| **member != standing.holder) {
             counts.entry(*member).or_default().returned += 1;
         }
-        *counts.entry(standing.holder).or_default().column(standing, &journey) += 1;
+        match (standing.holder, journey.shipped_outside_by) {
+            (OUTSIDE, Some(sender)) if standing.status == StockStatus::InTransit => {
+                *counts.entry(sender).or_default().outside.get_or_insert(0) += 1;
+            }
+            (OUTSIDE, Some(sender)) => counts.entry(sender).or_default().other += 1,
+            // Its sender has counted it as returned.
+            (OUTSIDE, None) => {}
+            (holder, _) => *counts.entry(holder).or_default().column(standing, &journey) += 1,
+        }
         Ok(())
     })?;
     Ok(())

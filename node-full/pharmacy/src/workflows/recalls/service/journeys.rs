@@ -3,6 +3,7 @@
 use medproof_basics::error::Result;
 use medproof_core::{custody::CustodyStep, event::EventKind, identity::MemberId, log::LeafIndex, state::Path};
 use medproof_ledger::index::LedgerIndex;
+use medproof_platform::history;
 use medproof_rules::body::number;
 use std::{
     collections::{BTreeSet, HashMap},
@@ -12,10 +13,12 @@ use std::{
 
 /// The returns of one pack.
 pub(super) struct Journey {
-    /// The members that returned it to another member and did not cancel that.
+    /// The members that returned it and did not cancel that.
     pub(super) returned_by: BTreeSet<MemberId>,
     /// True if its last event is a return to a supplier that is not a member.
     pub(super) is_returned_outside: bool,
+    /// The sender of its last journey, if that was a shipment out of the network.
+    pub(super) shipped_outside_by: Option<MemberId>,
     /// True if it was written off as lost. Its state then says "destroyed".
     pub(super) is_lost: bool,
 }
@@ -45,15 +48,17 @@ impl<'a> Journeys<'a> {
         let mut events = self.events(path)?;
         let is_returned_outside = events.last().is_some_and(|(_, kind)| *kind == number::RETURN_OUTSIDE);
         let is_lost = events.iter().any(|(_, kind)| *kind == number::LOST);
-        events.retain(|(_, kind)| matches!(*kind, number::SHIP | number::RETURN | number::SHIP_CANCEL));
+        events.retain(|(_, kind)| history::is_sending(*kind) || *kind == number::SHIP_CANCEL);
         let mut returned_by = BTreeSet::new();
         for (at, (position, kind)) in events.iter().enumerate() {
             let is_cancelled = events.get(at + 1).is_some_and(|(_, next)| *next == number::SHIP_CANCEL);
-            if *kind == number::RETURN && !is_cancelled {
+            if matches!(*kind, number::RETURN | number::RETURN_OUTSIDE) && !is_cancelled {
                 returned_by.insert(self.index.sender(*kind, *position)?);
             }
         }
-        Ok(Journey { returned_by, is_returned_outside, is_lost })
+        let outside = events.last().filter(|(_, kind)| *kind == number::SHIP_OUTSIDE);
+        let shipped_outside_by = outside.map(|(position, kind)| self.index.sender(*kind, *position)).transpose()?;
+        Ok(Journey { returned_by, is_returned_outside, shipped_outside_by, is_lost })
     }
 
     /// Collects the events of an item within `period`, and those of each unit while the item was inside it.

@@ -54,7 +54,7 @@ use medproof_platform::{
         names::{parameter, product_text, state_name},
         problem::Problem,
     },
-    permission::CARE_PROVIDERS,
+    permission::RECORDERS,
     projection::Projected,
     submit::{Submitter, call::MemberRequest, role},
 };
@@ -87,14 +87,14 @@ pub async fn apply(
     }
 }
 
-/// Returns true if a hospital or pharmacy tried to recall goods that it did not issue.
+/// Returns true if a member that may enter a notice tried to recall goods that it did not issue.
 fn needs_notice(node: &Node, caller: &Caller, request: &NewRestriction, problem: &Problem) -> error::Result<bool> {
     let is_recall = matches!(request.measure, RestrictionAction::Recall | RestrictionAction::Withdraw);
     let is_foreign = matches!(
         problem.known(),
         Some(Code::Rule(Rule::IssuerOther | Rule::EventSender | Rule::ProductAbsent | Rule::LotAbsent))
     );
-    Ok(is_recall && is_foreign && node.roles(caller.member)?.iter().any(|role| CARE_PROVIDERS.contains(role)))
+    Ok(is_recall && is_foreign && node.roles(caller.member)?.iter().any(|role| RECORDERS.contains(role)))
 }
 
 /// Lists the products and lots that are recalled, withdrawn, quarantined or locked. Those that are on the ledger

@@ -48,7 +48,7 @@ impl OrderedRecall {
 }
 
 /// Returns the lot or product that the event at `position` names.
-pub(super) fn target_at(index: &LedgerIndex<'_>, position: u64) -> Result<Option<Target>> {
+fn target_at(index: &LedgerIndex<'_>, position: u64) -> Result<Option<Target>> {
     let act = index.event(LeafIndex(position))?.as_ref().map(history::act_of).transpose()?;
     Ok(act.as_ref().and_then(history::product_and_lot).map(|(product, lot)| (product.clone(), lot.cloned())))
 }

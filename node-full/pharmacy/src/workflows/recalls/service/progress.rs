@@ -35,6 +35,9 @@ pub fn progress(
     let sees_all = role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member);
     let recall = OrderedRecall::find(node, &scope.target)?;
     let on_ledger = scope.packs(&index)?;
+    if let Some(recall) = recall.as_ref().filter(|_| sees_all) {
+        recall.refresh(node)?;
+    }
     let served = node.author().members();
     let mut members = BTreeSet::from([caller.member]);
     if sees_all {
@@ -81,6 +84,9 @@ pub fn complete(
     if own.completed_ms.is_none() {
         if own.patients.is_some_and(|it| it.reached < it.affected || it.is_incomplete()) && !request.confirmed {
             return Err(unconfirmed("invalid.recall-unreached"));
+        }
+        if let Some(count) = own.packs.outside.filter(|_| !request.confirmed) {
+            return Err(unconfirmed("invalid.recall-outside").with("count", count));
         }
         let completion = (node.clock().now().0, responses::open_calls(&own));
         node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;

@@ -4,7 +4,7 @@
 
 use super::{
     figures::{self, Scope},
-    ordered::{OrderedRecall, target_at},
+    ordered::OrderedRecall,
 };
 use crate::{
     domain::{
@@ -15,19 +15,22 @@ use crate::{
 };
 use medproof_basics::{
     code::Code,
-    db::{Json, Readable, Table},
+    db::{Json, Readable, Table, Transaction},
     error::{NodeError, Result},
 };
 use medproof_core::{
     hash::Digest,
     identity::MemberId,
     leaf::{Leaf, MemberState},
-    log::LeafIndex,
 };
 use medproof_ledger::{
     genesis_file::Role, index::LedgerIndex, local_changes::LocalChange, node::Node, notices::RECALL_KINDS,
 };
-use medproof_platform::{api::problem::Problem, permission::SUPPLY_CHAIN};
+use medproof_platform::{
+    api::problem::Problem,
+    permission::SUPPLY_CHAIN,
+    projection::{self, Cursor, Projection, events_of},
+};
 use medproof_records::PatientRecordStore;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -59,6 +62,15 @@ impl OrderedRecall {
         let completed_ms =
             completion.filter(|(_, open)| is_collected && open_calls(&holder) <= *open).map(|(time_ms, _)| time_ms);
         Ok(HolderProgress { completed_ms, ..holder })
+    }
+
+    /// Has the responses fetched again, also if the recall is closed or the reader is new.
+    pub(super) fn refresh(&self, node: &Node) -> Result {
+        let now_ms = node.clock().now().0;
+        if FOLLOWED.contains(&node.view(), &self.position)? {
+            return Ok(());
+        }
+        node.db().write(FOLLOWED.name(), |tx| FOLLOWED.insert(tx, &self.position, &now_ms))
     }
 
     /// Returns the response from a member's own node, unless the ledger shows more packs on its shelves.
@@ -115,13 +127,41 @@ fn members(node: &Node) -> Result<Vec<(MemberId, Vec<Role>)>> {
     Ok(found)
 }
 
-struct Responses<'a> {
-    node: &'a Node,
-    records: &'a PatientRecordStore,
+/// The projection that follows each new recall.
+struct NewRecalls;
+
+impl Projection for NewRecalls {
+    fn cursor(&self) -> Cursor {
+        Cursor::new("recall-followed-cursor", FOLLOWED.name())
+    }
+
+    fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
+        events_of(index, RECALL_KINDS, first, limit)
+    }
+
+    fn apply(&self, tx: &Transaction<'_>, _: &LedgerIndex<'_>, position: u64) -> Result {
+        FOLLOWED.insert(tx, &position, &0)
+    }
 }
 
+fn unfollow(node: &Node, recalls: &[u64]) -> Result {
+    if recalls.is_empty() {
+        return Ok(());
+    }
+    node.db().write(FOLLOWED.name(), |tx| recalls.iter().try_for_each(|position| FOLLOWED.remove(tx, position)))
+}
+
+/// The responses, as a kind of private document.
+pub struct Responses<'a> {
+    /// The node.
+    pub node: &'a Node,
+    /// The records from which it counts patients.
+    pub records: &'a PatientRecordStore,
+}
+
+/// The name of one holder's response to one recall.
 #[derive(Clone, PartialEq, Eq, Hash, Deserialize, Serialize)]
-struct ResponseName {
+pub struct ResponseName {
     /// The log index of the recall.
     recall: u64,
     holder: u32,
@@ -148,29 +188,37 @@ impl DocumentKind for Responses<'_> {
 
     fn wanted(&self) -> Result<Vec<(MemberId, ResponseName)>> {
         let Self { node, .. } = self;
+        projection::catch_up(node, &NewRecalls)?;
         let view = node.view();
+        let now_ms = node.clock().now().0;
         let served = node.author().members();
-        let index = LedgerIndex::new(&view);
         let own = Vec::from_iter(members(node)?.into_iter().filter(|(member, _)| served.contains(member)));
-        let holders = possible_holders(node)?;
+        let holders = Vec::from_iter(possible_holders(node)?.into_iter().filter(|it| !served.contains(it)));
         let mut wanted = Vec::new();
-        for LeafIndex(position) in index.of_kinds_since(RECALL_KINDS, LeafIndex(0), usize::MAX)? {
-            let Some(target) = target_at(&index, position)? else { continue };
-            let Some(reader) = readers(&index, &own, &target)?.first().copied() else { continue };
-            let Some(recall) = OrderedRecall::at(node, position)? else { continue };
-            for holder in holders.iter().filter(|it| !served.contains(it)) {
+        let mut ended = Vec::new();
+        for row in FOLLOWED.all(&view) {
+            let (position, asked_ms) = row?;
+            let Some(recall) = OrderedRecall::at(node, position)? else {
+                ended.push(position);
+                continue;
+            };
+            let reader = readers(&LedgerIndex::new(&view), &own, &recall.target)?.first().copied();
+            // A closed recall needs only the figures with which it ended, or those that somebody has asked for since.
+            let end_ms = recall.closed_ms.map(|closed_ms| closed_ms.max(asked_ms));
+            let count = wanted.len();
+            for holder in &holders {
                 let last = RECEIVED.get(&view, &(position, *holder))?;
-                // A closed recall needs only the figures with which it ended.
-                if last.as_ref().zip(recall.closed_ms).is_none_or(|(last, closed_ms)| last.time_ms < closed_ms) {
-                    wanted.push((
-                        last.map_or(0, |it| it.due_ms()),
-                        reader,
-                        ResponseName { recall: position, holder: holder.0 },
-                    ));
-                }
+                let is_due = end_ms.is_none_or(|end_ms| {
+                    now_ms < end_ms + MAX_WAIT_MS && last.as_ref().is_none_or(|last| last.time_ms < end_ms)
+                });
+                let due_ms = last.filter(|_| end_ms.is_none()).map_or(0, |it| it.due_ms());
+                let name = ResponseName { recall: position, holder: holder.0 };
+                wanted.extend(reader.filter(|_| is_due).map(|reader| (due_ms, reader, name)));
             }
+            ended.extend((reader.is_none() || (end_ms.is_some() && wanted.len() == count)).then_some(position));
         }
-        wanted.retain(|(due_ms, ..)| *due_ms <= node.clock().now().0);
+        unfollow(node, &ended)?;
+        wanted.retain(|(due_ms, ..)| *due_ms <= now_ms);
         wanted.sort_by_key(|(due_ms, ..)| *due_ms);
         Ok(wanted.into_iter().map(|(_, reader, name)| (reader, name)).collect())
     }
@@ -208,3 +256,7 @@ pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64)> = Table::new("r
 /// The newest response of each holder to each recall.
 const RECEIVED: Table<(u64, MemberId), Json<Received>> = Table::new("recall-response");
 const MAX_INTERVAL_MS: u64 = 600_000;
+/// The recalls whose responses this node fetches, each with the time at which somebody asked for them again.
+const FOLLOWED: Table<u64, u64> = Table::new("recall-followed");
+/// Maximum time for which a closed recall waits for a holder's last response: 30 days.
+const MAX_WAIT_MS: u64 = 30 * 86_400_000;

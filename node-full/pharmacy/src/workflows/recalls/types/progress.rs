@@ -82,6 +82,9 @@ pub struct RecallCounts {
     pub dispensed: u64,
     /// Sampled, exported, stolen, or missing at a stocktake.
     pub other: u64,
+    /// Shipped out of the network, and not received by a member since. The sender must contact its customers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outside: Option<u64>,
 }
 
 /// The packs of any kind that a member had left, by what staff have done with them. All are blocked.
@@ -121,6 +124,13 @@ impl HolderProgress {
     pub fn is_affected(&self) -> bool {
         [self.packs, self.without_serials.unwrap_or_default()] != [RecallCounts::default(); 2]
             || self.patients.is_some_and(|it| it.affected > 0 || it.is_incomplete())
+    }
+}
+
+impl RecallProgress {
+    /// Counts the packs that the listed members have shipped out of the network, if there are any.
+    pub fn outside(&self) -> Option<u64> {
+        self.holders.iter().filter_map(|it| it.packs.outside).reduce(u64::saturating_add)
     }
 }
 

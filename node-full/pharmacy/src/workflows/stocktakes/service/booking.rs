@@ -346,6 +346,14 @@ impl BookingRun<'_> {
                     Step::Finish(Outcome::WrittenOff)
                 }
                 Some(mark) if is_untouched && !mark.is_found => itself(),
+                // A late entry or its undo has changed the pack, but nobody has seen it.
+                Some(mark)
+                    if mark.stocktake == self.id.number
+                        && booked.is_on_hand()
+                        && !mark.is_seen(&book.index(), pack)? =>
+                {
+                    itself()
+                }
                 _ => Step::Finish(Outcome::Superseded),
             }
         } else {

@@ -8,7 +8,7 @@
 use super::{batch::Batch, corrections::Correction, writer::JournalWriter};
 use crate::domain::{
     medicines::service::links,
-    restrictions::stock_holds::StoredHold,
+    restrictions::stock_holds::{self, StoredHold},
     stock::counted::types::{EntryKind, JournalEntry},
 };
 use medproof_basics::{
@@ -75,6 +75,32 @@ impl JournalWriter<'_> {
                 &key,
                 (it.units > units).then_some(&MissingUnits { units: it.units - units, ..it }),
             )?;
+        }
+        Ok(())
+    }
+
+    /// Gives the goods of `receipt` the holds that they had before `reduction` took them off the books as `wrong`.
+    pub(super) fn follow_replacement(
+        &self,
+        (wrong, reduction): (&Batch, &JournalEntry),
+        (right, receipt): (&Batch, &JournalEntry),
+    ) -> Result<(), Problem> {
+        let line = (right, SiteId(receipt.site));
+        let received = receipt.units_at(self.stock(right, line.1)?.contents.size()).unsigned_abs();
+        let first = Correction::root(self.tx, self.booking.member, reduction.number)?;
+        for (key, it) in self.missing(&wrong.product)? {
+            if it.is_displaced
+                && (first..=reduction.number).contains(&key.2)
+                && it.is_from(wrong, SiteId(reduction.site))
+            {
+                let units = it.units - self.copy_hold(line, &it.hold, it.units.min(received))?;
+                MISSING.set(self.tx, &key, (units > 0).then_some(&MissingUnits { units, ..it }))?;
+            }
+        }
+        for hold in stock_holds::on_batch(self.tx, &wrong.key(self.booking.member))? {
+            if !wrong.lot.is_same(&right.lot) {
+                self.copy_hold(line, &hold, received)?;
+            }
         }
         Ok(())
     }

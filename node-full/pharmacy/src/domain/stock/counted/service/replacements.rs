@@ -176,7 +176,15 @@ impl JournalWriter<'_> {
         let member = self.booking.member;
         let wrong = Batch::find(&self.index, &names::product(&reduction.product)?, &names::lot(&reduction.lot)?)?;
         let first = journal::entry(self.tx, member, Correction::root(self.tx, member, reduction.number)?)?;
-        if wrong.lot.is_same(&right.lot) || receipt.time_ms <= first.time_ms || !is_same_delivery(reduction, receipt) {
+        let is_replacement = receipt.time_ms > first.time_ms && is_same_delivery(reduction, receipt);
+        let is_same_lot = wrong.lot.is_same(&right.lot);
+        // The mistake may have been in the delivery note's number.
+        let is_entered_again =
+            receipt.number > reduction.number && (is_replacement || is_same_amount(reduction, receipt));
+        if (is_same_lot && is_entered_again) || (!is_same_lot && is_replacement) {
+            self.follow_replacement((&wrong, reduction), (right, receipt))?;
+        }
+        if is_same_lot || !is_replacement {
             return Ok(());
         }
         let since = self.entries_since(&wrong, first.number)?;
@@ -203,8 +211,14 @@ fn is_same_delivery(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
     }
     match [reduction, receipt].map(|it| it.details.delivery_note.as_deref()) {
         [Some(one), Some(other)] if ![one, other].contains(&IMPORT_NOTE) => fold(one) == fold(other),
-        _ => reduction.units.map(|it| -it.change) == receipt.units.map(|it| it.change),
+        // A list's stock was there before, so a delivery with its own note is other stock.
+        [Some(IMPORT_NOTE), Some(other)] if other != IMPORT_NOTE => false,
+        _ => is_same_amount(reduction, receipt),
     }
+}
+
+fn is_same_amount(reduction: &JournalEntry, receipt: &JournalEntry) -> bool {
+    reduction.units.map(|it| -it.change) == receipt.units.map(|it| it.change)
 }
 
 /// A late batch, the number of its receipt, and the units that it gave.

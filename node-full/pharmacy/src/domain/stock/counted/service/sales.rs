@@ -7,6 +7,8 @@ use super::{
     writer::{self, JournalWriter},
 };
 use crate::domain::{
+    contract_checks::objections,
+    medicines::service::{own, units_per_pack},
     restrictions::{stock_holds::StoredHold, types::HoldReason, usability::Usability},
     stock::{
         counted::types::{CountedLine, EntryDetails, EntryKind, RequestLine, StockSaleRequest},
@@ -15,13 +17,21 @@ use crate::domain::{
     trade::service::orders::sale::Sale,
 };
 use medproof_basics::code::Code;
-use medproof_ledger::{local_changes::LocalChange, node::Node};
-use medproof_platform::api::{invalid, problem::Problem};
+use medproof_core::identity::MemberId;
+use medproof_ledger::{contracts::OverrideRequest, local_changes::LocalChange, node::Node};
+use medproof_platform::{
+    api::{invalid, problem::Problem},
+    contract_log::record_objection,
+};
+use medproof_rules::{body::number, contract::TriggerLot};
 
 /// Books a shipment. Refuses stock that must not be used and, without a reason, goods that do not fit the order.
 pub fn ship(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, late: Option<&LateEntry>) -> Booked {
     commit(node, origin, (request, false), |journal, sale, lines, details| {
         sale.require_admitted_buyer()?;
+        if late.is_none() {
+            check_contracts(node, journal, (origin.member, sale.buyer()), lines)?;
+        }
         if details.reason.is_none() {
             sale.check_shipment(
                 journal.tx,
@@ -62,6 +72,29 @@ pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, l
         }
         Ok(())
     })
+}
+
+/// Runs the contracts that a shipment of such packs with serials would run.
+fn check_contracts(
+    node: &Node,
+    journal: &JournalWriter<'_>,
+    (member, buyer): (MemberId, MemberId),
+    lines: &[BookedLine],
+) -> Result<(), Problem> {
+    let mut lots = Vec::new();
+    for line in lines {
+        let Some((product, _)) = journal.index.product(&line.product)? else { continue };
+        let Some(leaf) = journal.index.lot(&product, &line.lot)? else { continue };
+        let packs = u32::try_from(line.amount.packs).unwrap_or(u32::MAX);
+        let size = journal.index.product_info(&product)?.as_ref().map_or(1, |info| units_per_pack(info).get());
+        let expiry = own::expiry(&journal.index, member, &product, &leaf)?;
+        lots.push(TriggerLot { product, lot: leaf.lot, expiry, packs, units: packs.saturating_mul(size.into()) });
+    }
+    for objection in objections(node, journal.index, member, (number::SHIP, Some(buyer)), lots)? {
+        let reason = OverrideRequest::reason_for(objection.contract).ok_or_else(|| objection.error.clone())?;
+        record_objection(journal.tx, node, member, &objection.error, Some(reason))?;
+    }
+    Ok(())
 }
 
 fn commit(

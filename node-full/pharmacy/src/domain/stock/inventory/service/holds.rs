@@ -146,6 +146,13 @@ fn further_notes(rows: &Projected, member: MemberId, pack: &PackId, first: HoldN
 }
 
 impl MissingMark {
+    /// Returns true if a stocktake has found the pack, or somebody has moved it since the mark was set.
+    pub(crate) fn is_seen(&self, index: &LedgerIndex<'_>, pack: &PackId) -> Result<bool> {
+        let steps = index.custody(&index.paths().pack(pack))?;
+        let mut later = steps.iter().filter(|(at, _)| at.0 >= self.position).map(|(_, step)| step.entry().kind);
+        Ok(self.is_found || later.any(|kind| MOVES.contains(&kind)))
+    }
+
     /// Stores this mark.
     pub(crate) fn save(&self, tx: &Transaction<'_>, member: MemberId, pack: &PackId) -> Result {
         MISSING.insert(tx, &(member, pack.clone()), self)
@@ -229,6 +236,7 @@ fn note_holds(tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: LeafIndex
 }
 
 const KINDS: [EventKind; 3] = [number::LOCK, number::QUARANTINE, number::READING];
+const MOVES: [EventKind; 4] = [number::PUT_AWAY, number::WARD_ISSUE, number::RETURN, number::RECEIVE];
 
 /// Notes by pack and hold bit.
 const NOTES: Table<(PackId, u8), Json<HoldNote>> = Table::new("hold-note");

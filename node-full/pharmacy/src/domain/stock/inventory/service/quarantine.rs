@@ -37,11 +37,20 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList,
             ward: booked.and_then(|booked| booked.location.ward()),
             standing: held.state.standing.name().to_owned(),
             sscc: held.state.held_unit.map(|sscc| sscc.digits()),
-            holds: held.notes.iter().map(|note| describe(held, note, mark, is_suspect)).collect(),
+            holds: describe_all(held, mark, is_suspect),
             next: next_step(held, mark),
         });
     }
     Ok(QuarantineList { total, packs, holds: counted_holds::list(&book.index(), member)? })
+}
+
+/// Describes a pack's holds. "Missing" takes the place of the stocktake's own quarantine, and hides no other reason.
+fn describe_all(held: &PackOnHold, mark: Option<MissingMark>, is_suspect: bool) -> Vec<Hold> {
+    let mut holds = Vec::from_iter(held.notes.iter().map(|note| describe(held, note, mark, is_suspect)));
+    let first = holds.iter().find(|it| it.stocktake.is_some() && !is_suspect).cloned();
+    let is_listed = holds.iter().any(|it| it.reason == HoldReason::Missing);
+    holds.extend(first.filter(|_| !is_listed).map(|first| Hold { reason: HoldReason::Missing, ..first }));
+    holds
 }
 
 fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>, is_suspect: bool) -> Hold {
@@ -56,7 +65,7 @@ fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>,
     let reason = match PackHoldReason::from_number(hold.1.reason) {
         // The ledger keeps the first reason, but a release would also clear a later suspicion.
         _ if is_suspect && kind != HoldKind::Lock => HoldReason::SuspectedFalsification,
-        _ if stocktake.is_some() => HoldReason::Missing,
+        Some(PackHoldReason::Inspection) if stocktake.is_some() => HoldReason::Missing,
         _ if hold.1.is_by_contract => HoldReason::Contract,
         reason => reason.map_or(HoldReason::NotStated, HoldReason::from_ledger),
     };

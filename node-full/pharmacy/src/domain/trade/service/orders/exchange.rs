@@ -16,11 +16,12 @@ pub async fn run(node: &Node) {
     exchange::run(node, &TradeDocuments(node)).await;
 }
 
-struct TradeDocuments<'a>(&'a Node);
+/// The documents of trade steps, as a kind of private document.
+pub struct TradeDocuments<'a>(pub &'a Node);
 
 /// The log index of a trade step.
 #[derive(Clone, PartialEq, Eq, Hash, Deserialize, Serialize)]
-struct Step {
+pub struct Step {
     position: u64,
 }
 

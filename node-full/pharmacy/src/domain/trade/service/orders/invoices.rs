@@ -9,9 +9,12 @@ use super::{
     movement::wrong_supplier,
     product_key_text, short_id, step_id, view,
 };
-use crate::domain::trade::{
-    service::submit_step,
-    types::orders::{NewInvoice, NewOrder, NewOrderLine, OrderInvoice, OrderInvoiceList, OrderLine},
+use crate::domain::{
+    money::Money,
+    trade::{
+        service::submit_step,
+        types::orders::{NewInvoice, NewOrder, NewOrderLine, OrderInvoice, OrderInvoiceList, OrderLine},
+    },
 };
 use medproof_basics::{clock::format_day, code::Code, keyring::to_hex};
 use medproof_core::identity::{Day, MemberId};
@@ -21,11 +24,11 @@ use medproof_platform::{
     submit::{Submitter, call::MemberRequest},
 };
 use medproof_rules::body::{Act, TradeId, TradeStep};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::{collections::HashMap, num::NonZeroU32};
 use tokio::task::block_in_place;
 
-/// An invoice with the contents that this node has.
+/// An invoice or a credit note, with the contents that this node has.
 pub(crate) struct Invoice {
     pub(crate) id: TradeId,
     /// The number, or the start of the ID if this node cannot read it.
@@ -43,6 +46,16 @@ pub async fn create(
     name: &str,
     new: &NewInvoice,
 ) -> Result<OrderInvoice, Problem> {
+    issue(submitter, call, (name, INVOICE), |orders, order| Ok(json!(document(orders, order, new)?))).await
+}
+
+/// Sends an invoice or a credit note, unless an earlier attempt has. `field` says which.
+pub(super) async fn issue(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    (name, field): (&str, &str),
+    document: impl FnOnce(&Orders, &Order) -> Result<Value, Problem>,
+) -> Result<OrderInvoice, Problem> {
     let (seller, id) = (call.caller.member, step_id(b"medproof invoice", call)?);
     let _guard = lock(submitter.node, seller).await?;
     let orders = &block_in_place(|| Orders::read(submitter.node))?;
@@ -51,12 +64,12 @@ pub async fn create(
         if order.head.seller != Some(seller) {
             return Err(wrong_supplier(order.label(), seller));
         }
-        let document = block_in_place(|| document(orders, &order, new))?;
+        let document = block_in_place(|| document(orders, &order))?;
         let step = TradeStep { trade: id, follows: Some(order.head.id), counterparty: order.head.buyer };
-        submit_step(submitter, call, Act::Sale(step), &json!(document)).await?;
+        submit_step(submitter, call, Act::Sale(step), &document).await?;
     }
     let orders = &block_in_place(|| Orders::read(submitter.node))?;
-    let invoices = block_in_place(|| of_order(orders, &Order::with_id(orders, id)?.head))?;
+    let invoices = block_in_place(|| read(orders, &Order::with_id(orders, id)?.head, field))?;
     invoices
         .into_iter()
         .find(|invoice| invoice.id == id)
@@ -67,17 +80,58 @@ pub async fn create(
 /// Lists the invoices of the member's purchase or sale with this number or ID.
 pub fn list(node: &Node, member: MemberId, name: &str) -> Result<OrderInvoiceList, Problem> {
     let orders = &Orders::read(node)?;
-    let invoices = of_order(orders, &find(orders, member, name, OrderRole::Either)?)?;
+    let invoices = read(orders, &find(orders, member, name, OrderRole::Either)?, INVOICE)?;
     Ok(OrderInvoiceList { invoices: invoices.into_iter().filter_map(describe).collect() })
 }
 
-/// Reads an order's invoices, oldest first. A `sale` step whose document is missing may be one, so it is included.
-pub(super) fn of_order(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>, Problem> {
+/// Reads an order's invoices less its credit notes. An invoice that is credited in full is left out.
+pub(super) fn net(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>, Problem> {
+    let mut invoices = read(orders, head, INVOICE)?;
+    let position = |id| head.sales.iter().position(|sale| sale.id == id);
+    for note in read(orders, head, CREDIT_NOTE)? {
+        for line in note.lines.iter().flatten() {
+            let earlier = invoices.iter().take_while(|it| position(it.id) < position(note.id)).count();
+            take(&mut invoices, earlier, line);
+        }
+    }
+    Ok(invoices)
+}
+
+/// Takes the packs of `line` off the newest of the first `count` invoices, and returns them with their prices. A line with a
+/// price takes only packs of that price.
+pub(super) fn take(invoices: &mut Vec<Invoice>, count: usize, line: &NewOrderLine) -> Vec<NewOrderLine> {
+    let price = |it: &NewOrderLine| it.price.as_deref().and_then(Money::parse).and_then(Money::ten_thousandths);
+    let mut wanted = line.quantity.get();
+    let mut taken = Vec::new();
+    for at in (0..count).rev() {
+        let Some(lines) = invoices.get_mut(at).and_then(|it| it.lines.as_mut()).filter(|it| !it.is_empty()) else {
+            continue;
+        };
+        lines.retain_mut(|billed| {
+            let is_same = billed.product == line.product && (line.price.is_none() || price(billed) == price(line));
+            let Some(quantity) = NonZeroU32::new(wanted.min(billed.quantity.get())).filter(|_| is_same) else {
+                return true;
+            };
+            wanted -= quantity.get();
+            taken.push(NewOrderLine { quantity, ..billed.clone() });
+            NonZeroU32::new(billed.quantity.get() - quantity.get()).map(|rest| billed.quantity = rest).is_some()
+        });
+        if lines.is_empty() {
+            invoices.remove(at);
+        }
+    }
+    taken
+}
+
+/// Reads an order's invoices or credit notes, oldest first. A `sale` step whose document is missing may be one, so it is
+/// included.
+pub(super) fn read(orders: &Orders, head: &OrderHead, field: &str) -> Result<Vec<Invoice>, Problem> {
     let mut invoices = Vec::new();
     for sale in &head.sales {
-        let stored = documents::read(&orders.rows, &sale.commitment)?;
-        if stored.as_ref().is_some_and(|stored| stored.get("number").is_none()) {
-            continue;
+        let mut stored = documents::read(&orders.rows, &sale.commitment)?;
+        if let Some(stored) = &mut stored {
+            let Some((number, fields)) = stored.get(field).cloned().zip(stored.as_object_mut()) else { continue };
+            fields.insert(INVOICE.into(), number);
         }
         let (number, currency, mut lines) = match stored.as_ref().map(OrderDocument::read) {
             Some(OrderDocument { number, currency, lines, .. }) => (number, currency, Some(lines)),
@@ -92,7 +146,7 @@ pub(super) fn of_order(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>
     Ok(invoices)
 }
 
-fn describe(invoice: Invoice) -> Option<OrderInvoice> {
+pub(super) fn describe(invoice: Invoice) -> Option<OrderInvoice> {
     let Invoice { id, number, day, currency, lines } = invoice;
     let lines = lines?;
     let total = total(&lines, currency.as_deref()).map(|total| total.to_string());
@@ -101,25 +155,18 @@ fn describe(invoice: Invoice) -> Option<OrderInvoice> {
 
 /// Validates a new invoice, and fills in what it leaves to the order.
 fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDocument, Problem> {
-    let (progress, earlier) = (view::describe(orders, order)?, of_order(orders, &order.head)?);
-    if order.document.is_none() || earlier.iter().any(|invoice| invoice.lines.is_none()) {
-        return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-documents"));
-    }
+    let progress = view::describe(orders, order)?;
+    let earlier = net(orders, &order.head)?;
+    require_documents(order, &earlier)?;
     // Packs that were shipped before a cancellation must still be paid for.
     if order.cancellation.is_some() && progress.lines.iter().all(|line| line.in_transit + line.received == 0) {
         return Err(order.problem(Code::RequestOrderCancelled));
     }
-    let lines = new.lines.clone().unwrap_or_else(|| not_invoiced(&progress.lines, &earlier));
+    let lines = new.lines.clone().unwrap_or_else(|| differences(&progress.lines, &earlier, 1));
     if lines.is_empty() && new.lines.is_none() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-nothing"));
     }
-    let (number, currency) = (Some(new.number.clone()), progress.currency);
-    let fields = NewOrder { number, supplier: order.supplier.clone(), currency, delivery_date: None, lines };
-    let mut document = OrderDocument::new(&orders.index(), order.head.buyer, &fields)?;
-    let number = new.number.trim().to_uppercase();
-    if earlier.iter().any(|invoice| invoice.number.to_uppercase() == number) {
-        return Err(invalid::value("number", new.number.trim(), "invalid.invoice-number"));
-    }
+    let mut document = checked(orders, order, (&new.number, progress.currency), lines)?;
     let prices: HashMap<_, _> = progress.lines.into_iter().map(|line| (line.product, line.price)).collect();
     for line in document.lines.iter_mut().filter(|line| line.price.is_none()) {
         let product = product_key_text(&orders.index(), order.head.buyer, &line.product)?;
@@ -128,17 +175,47 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDoc
     Ok(document)
 }
 
-/// Lists the packs that were shipped, not returned, and not yet invoiced.
-fn not_invoiced(lines: &[OrderLine], invoices: &[Invoice]) -> Vec<NewOrderLine> {
-    let mut invoiced = HashMap::<&str, u64>::new();
+/// Fails unless this node can read the order and all its invoices.
+pub(super) fn require_documents(order: &Order, invoices: &[Invoice]) -> Result<(), Problem> {
+    if order.document.is_none() || invoices.iter().any(|invoice| invoice.lines.is_none()) {
+        return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-documents"));
+    }
+    Ok(())
+}
+
+/// Validates the number and the lines of an invoice or a credit note.
+pub(super) fn checked(
+    orders: &Orders,
+    order: &Order,
+    (number, currency): (&str, Option<String>),
+    lines: Vec<NewOrderLine>,
+) -> Result<OrderDocument, Problem> {
+    let supplier = order.supplier.clone();
+    let fields = NewOrder { number: Some(number.into()), supplier, currency, delivery_date: None, lines };
+    let document = OrderDocument::new(&orders.index(), order.head.buyer, &fields)?;
+    for field in [INVOICE, CREDIT_NOTE] {
+        if read(orders, &order.head, field)?.iter().any(|it| it.number.to_uppercase() == number.trim().to_uppercase()) {
+            return Err(invalid::value("number", number.trim(), "invalid.invoice-number"));
+        }
+    }
+    Ok(document)
+}
+
+/// Lists the packs that were shipped, not returned, and not yet invoiced. With the sign -1, lists those invoiced beyond that.
+pub(super) fn differences(lines: &[OrderLine], invoices: &[Invoice], sign: i128) -> Vec<NewOrderLine> {
+    let mut invoiced = HashMap::<&str, i128>::new();
     for line in invoices.iter().flat_map(|invoice| invoice.lines.iter().flatten()) {
-        *invoiced.entry(&line.product).or_default() += u64::from(line.quantity.get());
+        *invoiced.entry(&line.product).or_default() += i128::from(line.quantity.get());
     }
     let rest = |line: &OrderLine| {
-        let packs =
-            (line.in_transit + line.received).checked_sub(*invoiced.get(line.product.as_str()).unwrap_or(&0))?;
-        let quantity = NonZeroU32::new(packs.try_into().ok()?)?;
+        let packs = i128::from(line.in_transit + line.received) - invoiced.get(line.product.as_str()).unwrap_or(&0);
+        let quantity = NonZeroU32::new((sign * packs).try_into().ok()?)?;
         Some(NewOrderLine { product: line.product.clone(), name: line.name.clone(), quantity, price: None })
     };
     lines.iter().filter_map(rest).collect()
 }
+
+/// The field that has the number in an invoice's document.
+const INVOICE: &str = "number";
+/// The same in a credit note's document.
+pub(super) const CREDIT_NOTE: &str = "credit_note";

@@ -4,8 +4,9 @@
 //! exists only in this node's rows. No status is stored: it is derived from shipments, receipts and returns.
 
 mod compare;
+pub mod credit_notes;
 mod document;
-pub(crate) mod exchange;
+pub mod exchange;
 mod expected;
 pub mod index;
 pub mod invoices;

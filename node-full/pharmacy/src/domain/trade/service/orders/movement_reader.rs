@@ -65,6 +65,7 @@ impl<'a> MovementReader<'a> {
             if matches!(
                 event.body.act,
                 Act::Ship(_)
+                    | Act::ShipOutside(_)
                     | Act::ShipCancel(_)
                     | Act::Receive(_)
                     | Act::Return(_)

@@ -116,6 +116,16 @@ impl Purchase {
         find(&self.orders, self.order.head.buyer, number, OrderRole::Buyer).is_ok_and(|it| it.id == self.order.head.id)
     }
 
+    /// Returns the order's number, or its ID if this node cannot read that.
+    pub(crate) fn name(&self) -> String {
+        self.order.number().unwrap_or_else(|| self.order.id_text())
+    }
+
+    /// Returns the day on which the order was placed.
+    pub(crate) const fn day(&self) -> medproof_core::identity::Day {
+        self.order.head.day
+    }
+
     /// Returns the supplier, if it is a member.
     pub(crate) const fn seller(&self) -> Option<MemberId> {
         self.order.head.seller
@@ -270,6 +280,18 @@ impl Purchase {
         self.check_return(tx, &goods)?;
         let booking = Booking { is_return: true, is_correction: true, ..self.booking(&goods) };
         Ok(open::mark(tx, &self.order.head, self.book(tx, &Digest::ZERO, &booking)?)?)
+    }
+
+    /// Like [`Self::book_correction`], for counted goods that no new journal entry tells the seller about.
+    pub(crate) fn book_batch_correction(
+        &self,
+        tx: &Transaction<'_>,
+        (product, lot): (ProductCode, Lot),
+        change: i64,
+    ) -> Result<(), Problem> {
+        self.book_correction(tx, (product.clone(), change))?;
+        let batch = (self.order.head.buyer, product, lot);
+        Ok(statement::note_entry(tx, batch, (&self.name(), 0), (change, true))?)
     }
 
     /// Notes the product and the serial of each outside pack that was booked, once per `request`. A pack that is later

@@ -43,6 +43,10 @@ impl Sale {
         Ok(Self { order: Order::with_id(&orders, reference.order)?, orders })
     }
 
+    pub(crate) const fn buyer(&self) -> MemberId {
+        self.order.head.buyer
+    }
+
     pub(crate) const fn reference(&self, is_return: bool) -> SaleReference {
         SaleReference { order: self.order.head.id, is_return }
     }

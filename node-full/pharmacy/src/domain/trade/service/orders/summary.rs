@@ -68,7 +68,7 @@ pub fn list(node: &Node, query: SummaryQuery) -> Result<Vec<OrderSummary>, Probl
     for head in heads.into_iter().rev() {
         let mut order = Order::load(orders, head)?;
         let Some(number) = order.number() else { continue };
-        let mut invoices = invoices::of_order(orders, &order.head)?;
+        let mut invoices = invoices::net(orders, &order.head)?;
         invoices.retain(|invoice| is_known(invoice.day));
         let lines = lines(orders, &mut order, last_day, &mut to_cache)?;
         summaries.push(OrderSummary {

@@ -25,7 +25,7 @@ use medproof_ledger::{
     node::Node,
 };
 use medproof_platform::{api::problem::Problem, history};
-use medproof_rules::body::{Act, ReturnReason, number};
+use medproof_rules::body::{Act, Return, ReturnOutside, ReturnReason, number};
 pub(crate) use origin::OriginCheck;
 
 /// Fails if `act` returns a pack to a member that neither held it nor issued its product or lot.
@@ -80,10 +80,19 @@ pub(crate) const fn is_fault(reason: ReturnReason) -> bool {
 
 /// Returns true if an item's newest shipment was a return for such a reason.
 pub(crate) fn is_faulty(index: &LedgerIndex<'_>, item: &Path) -> Result<bool> {
-    let steps = index.custody(item)?;
-    let last = steps.iter().rfind(|(_, step)| matches!(step.entry().kind, number::SHIP | number::RETURN));
-    let Some((at, _)) = last.filter(|(_, step)| step.entry().kind == number::RETURN) else { return Ok(false) };
-    Ok(matches!(history::act_at(index, *at)?, Act::Return(it) if is_fault(it.reason)))
+    let Some((at, number::RETURN | number::RETURN_OUTSIDE)) = history::last_journey(index, item, LeafIndex(u64::MAX))?
+    else {
+        return Ok(false);
+    };
+    Ok(matches!(
+        history::act_at(index, at)?,
+        Act::Return(Return { reason, .. }) | Act::ReturnOutside(ReturnOutside { reason, .. }) if is_fault(reason)
+    ))
+}
+
+/// Returns true if `member` has sent the pack away before the log index `end`.
+pub(crate) fn has_sent(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId, end: LeafIndex) -> Result<bool> {
+    Ok(OriginCheck::new(index, member, end).last_sending(pack)?.is_some())
 }
 
 /// Starts the check of a return that is not on the ledger yet. Returns `None` if the goods stay with the sender, or if

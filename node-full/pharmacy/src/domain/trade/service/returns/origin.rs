@@ -11,7 +11,7 @@ use medproof_core::{
     state::Path,
 };
 use medproof_ledger::index::LedgerIndex;
-use medproof_rules::body::number;
+use medproof_platform::history;
 use std::{collections::HashMap, ops::Range};
 
 /// A test of whether packs may go back to one member.
@@ -52,8 +52,10 @@ impl<'a> OriginCheck<'a> {
         let mut last = None;
         for (position, step) in self.index.custody(item)? {
             let kind = step.entry().kind;
-            let is_sending = matches!(kind, number::SHIP | number::RETURN | number::RETURN_OUTSIDE);
-            if is_sending && period.contains(&position.0) && self.index.sender(kind, position)? == self.member {
+            if history::is_sending(kind)
+                && period.contains(&position.0)
+                && self.index.sender(kind, position)? == self.member
+            {
                 last = Some(position.0);
             }
             // The same step marks joining a unit and leaving it.

@@ -14,13 +14,13 @@ use std::collections::HashMap;
 
 /// A reader of packs' past contents. It caches registrations, because one can name 10,000 packs.
 #[derive(Default)]
-pub(super) struct PastContents {
+pub(crate) struct PastContents {
     registered: HashMap<u64, u16>,
 }
 
 impl PastContents {
     /// Returns the units in the full pack, and those that it had just before `position`.
-    pub(super) fn read(&mut self, index: &LedgerIndex<'_>, pack: &PackId, position: LeafIndex) -> Result<(u16, u16)> {
+    pub(crate) fn read(&mut self, index: &LedgerIndex<'_>, pack: &PackId, position: LeafIndex) -> Result<(u16, u16)> {
         let path = index.paths().pack(pack);
         let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(PACKS.damaged()) };
         // A pack that is unopened now, or was until its last event, has always been full.

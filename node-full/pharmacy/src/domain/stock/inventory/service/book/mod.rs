@@ -3,7 +3,7 @@
 //! The book is a projection of the log and of the journal of stock without serials. A member's book is built when it is
 //! first needed.
 
-mod contents;
+pub(crate) mod contents;
 mod replay;
 mod rows;
 mod stays;

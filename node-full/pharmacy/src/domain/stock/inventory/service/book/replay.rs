@@ -320,7 +320,9 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
         Act::PutAway(_) => Effect::MoveTo(Location::STORE),
         Act::WardIssue(issue) => Effect::MoveTo(Location::of(Some(issue.site.0))),
         Act::Dispense(_) => Effect::Remove(Flow::Dispensed),
-        Act::Ship(_) | Act::Return(_) | Act::ReturnOutside(_) | Act::Export(_) => Effect::Remove(Flow::Returned),
+        Act::Ship(_) | Act::ShipOutside(_) | Act::Return(_) | Act::ReturnOutside(_) | Act::Export(_) => {
+            Effect::Remove(Flow::Returned)
+        }
         Act::ShipCancel(_) => Effect::CancelShipment,
         Act::TakeBack(_) => Effect::Remove(Flow::Adjusted),
         _ => return None,
@@ -328,11 +330,12 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
 }
 
 /// The kinds of event that move stock.
-pub(crate) const KINDS: [EventKind; 21] = [
+pub(crate) const KINDS: [EventKind; 22] = [
     number::PACK_REGISTER,
     number::PACK_RECORD,
     number::PACK_LOT_CORRECT,
     number::SHIP,
+    number::SHIP_OUTSIDE,
     number::SHIP_CANCEL,
     number::RETURN,
     number::RECEIVE,

@@ -1,0 +1,131 @@
+//! A member manufacturer's packs on their way through a wholesaler that is not a member.
+
+use super::{
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff, counts::on_hand_and_usable, gtin, pack_code,
+    region, tablets, warnings,
+};
+use crate::{stock_balance::fields, test_node::TestNode};
+use medproof_tests::calendar;
+use serde_json::{Value, json};
+use std::{sync::Arc, time::Duration};
+
+const CASE: &str = "(00)095040000000000011";
+const SHIP: &str = "/v1/packs/ship-outside?customer=Example";
+
+/// Registers four packs, the last two of them in a case, and returns their codes.
+async fn make(maker: Staff<'_>) -> Vec<String> {
+    let mut medicine = tablets("Examplol");
+    medicine["product"] = gtin(1).into();
+    medicine["name_zh"] = "示例片".into();
+    medicine["form"] = "tablet".into();
+    maker.post("/v1/medicines", medicine).await;
+    maker.post("/v1/lots", json!({ "product": gtin(1), "lot": "A1", "expiry": calendar::expiry_date() })).await;
+    let serials = ["S0", "S1", "S2", "S3"];
+    maker.post("/v1/packs/register", json!({ "product": gtin(1), "lot": "A1", "serials": serials })).await;
+    let codes = Vec::from(serials.map(|it| pack_code(&gtin(1), "A1", it)));
+    maker.post("/v1/units/pack", json!({ "sscc": &CASE[4..], "items": codes[2..] })).await;
+    codes
+}
+
+fn delivery(code: &str) -> Value {
+    json!({ "supplier": "Example", "lines": [{ "code": code }] })
+}
+
+async fn recall(node: &TestNode) {
+    Staff::of(node, REGULATOR)
+        .post("/v1/recalls", json!({ "product": gtin(1), "lot": "A1", "measure": "recall" }))
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_arrive_one_by_one_only_after_their_holder_has_shipped_them() {
+    let node = region().await;
+    let [maker, first, second] = [MANUFACTURER, HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = make(maker).await;
+    assert_eq!(first.refusal("/v1/goods-in", delivery(&codes[0])).await, "rules.holder.other");
+    maker.post(SHIP, json!([codes[0], codes[1], CASE])).await;
+    assert_eq!(on_hand_and_usable(maker).await, [0, 0]);
+    for code in [&codes[0], &codes[2]] {
+        assert_eq!(first.verdict(code, "buyer").await["overall"], "warn");
+        first.refusal("/v1/packs/dispense", json!([code])).await;
+        assert_eq!(first.post("/v1/goods-in", delivery(code)).await["warnings"], json!(["custody-gap"]));
+        assert_eq!(first.verdict(code, "dispenser").await["overall"], "ok");
+        let history = &first.get(&format!("/v1/items?code={}", code.replace('\u{1d}', "%1D"))).await["history"];
+        assert!(fields(history, &["kind"]).to_string().contains(r#"["ship-outside"],["receive"]"#), "{history}");
+    }
+    assert_eq!(second.refusal("/v1/goods-in", delivery(CASE)).await, "request.outside-case");
+    assert_eq!(warnings(&second.send("/v1/packs/receive", &json!([codes[3]])).await), "custody-gap");
+    maker.post("/v1/packs/ship-cancel", json!([codes[1]])).await;
+    for (member, units) in [(maker, 10), (first, 20), (second, 10)] {
+        assert_eq!([member.balanced_units(&gtin(1)).await, member.units(&gtin(1), "usable").await], [units; 2]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_second_receipt_alerts_both_receivers() {
+    for (at, route) in [(0, "/v1/goods-in"), (2, "/v1/goods-in"), (0, "/v1/packs/receive")] {
+        let node = region().await;
+        let [maker, first, second] = [MANUFACTURER, HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = make(maker).await;
+        maker.post(SHIP, json!([codes[0], CASE])).await;
+        first.post("/v1/goods-in", delivery(&codes[at])).await;
+        first.post(&format!("/v1/packs/ship?consignee={PHARMACY}"), json!([codes[at]])).await;
+        let body = if route == "/v1/goods-in" { delivery(&codes[at]) } else { json!([codes[at]]) };
+        assert_eq!(second.refusal(route, body).await, "rules.holder.other");
+        assert_eq!(second.alerts("rules.holder.other").await.len(), 1);
+        let reports = tokio::spawn(Arc::clone(&node.app.services).run_suspect_reports());
+        for member in [first, maker, Staff::of(&node, PHARMACY), Staff::of(&node, REGULATOR)] {
+            let alerted = async {
+                while member.alerts("node.suspect.pack").await.is_empty() {
+                    tokio::time::sleep(Duration::from_millis(100)).await;
+                }
+            };
+            tokio::time::timeout(Duration::from_secs(120), alerted).await.unwrap();
+        }
+        reports.abort();
+        let holder = Staff::of(&node, PHARMACY);
+        holder.post("/v1/packs/receive", json!([codes[at]])).await;
+        assert_eq!(warnings(&holder.send("/v1/packs/dispense", &json!([codes[at]])).await), "suspect-pack");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recall_counts_the_packs_outside_and_they_can_come_back() {
+    let node = region().await;
+    let [maker, hospital] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = make(maker).await;
+    maker.set("/v1/stock/prices", json!({ "product": gtin(1), "price": "8" })).await;
+    maker.post(SHIP, json!([codes[0], CASE])).await;
+    let revenue = async || maker.get("/v1/stock/value?from=2020-01-01").await["sum"]["revenue"]["amount"].take();
+    assert_eq!(revenue().await, "24.00");
+    hospital.post("/v1/goods-in", delivery(&codes[0])).await;
+    recall(&node).await;
+    assert_eq!(maker.refusal(SHIP, json!([codes[1]])).await, "rules.state.recalled-lot");
+    hospital.refusal("/v1/goods-in", delivery(&codes[2])).await;
+    hospital.post("/v1/packs/return-outside?reason=2", json!([codes[0]])).await;
+    let figures = async || {
+        let all = Staff::of(&node, REGULATOR).get(&format!("/v1/recalls/progress?product={}&lot=A1", gtin(1))).await;
+        let row = |it: &Value| json!([it["member"], it["packs"]["outside"], it["packs"]["returned"]]);
+        Value::from_iter(all["holders"].as_array().unwrap().iter().map(row))
+    };
+    assert_eq!(figures().await, json!([[MANUFACTURER, 2, 0], [HOSPITAL, null, 1]]));
+    for code in [&codes[0], &codes[2]] {
+        assert_eq!(maker.post("/v1/goods-in", delivery(code)).await["warnings"], json!(["blocked-return"]));
+    }
+    assert_eq!(figures().await, json!([[MANUFACTURER, 1, 0], [HOSPITAL, null, 1]]));
+    assert_eq!((on_hand_and_usable(maker).await, revenue().await), ([30, 0], json!("8.00")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_faulty_pack_is_not_usable_at_its_next_receiver() {
+    let node = region().await;
+    let [maker, first, second] = [MANUFACTURER, HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = make(maker).await;
+    maker.post(SHIP, json!(codes[..2])).await;
+    for (code, reason) in [(&codes[0], 5), (&codes[1], 6)] {
+        first.post("/v1/goods-in", delivery(code)).await;
+        first.post(&format!("/v1/packs/return-outside?reason={reason}"), json!([code])).await;
+        second.post("/v1/goods-in", delivery(code)).await;
+    }
+    assert_eq!([on_hand_and_usable(first).await, on_hand_and_usable(second).await], [[0, 0], [20, 10]]);
+}
