@@ -3,6 +3,7 @@
 import { MutationCache, QueryClient, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { type Language, useLanguage } from "../i18n/language.js";
+import { translate } from "../i18n/messages.js";
 import { api, body, type Schema } from "./client.js";
 
 /** The cache. Every mutation reloads the queries on screen, unless it sets `meta: { skipReload: true }`. */
@@ -92,12 +93,22 @@ export function useMembers(): UseQueryResult<Schema<"Member">[]> {
   });
 }
 
+/** Loads the batches of which packs with serials are on their way to the member. */
+export function useInTransit(): UseQueryResult<Schema<"OwnStockRow">[]> {
+  return useQuery({
+    queryKey: ["stock", "in-transit"],
+    queryFn: () => body(api.GET("/v1/stock", { params: { query: { current: "true" } } })),
+    select: ({ stock }) => stock.filter(({ standing, packs }) => standing === "in-transit" && packs > 0),
+  });
+}
+
 /** Returns a function that names members by their number. */
 export function useMemberNames(): (member: number) => string {
   const language = useLanguage();
   const { data } = useMembers();
   return (number) => {
     const member = data?.find(({ member }) => member === number);
+    if (!member && number === 0) return translate(["Outside the network", "非成员单位"], language);
     return (member && localName(member, language)) || `#${number}`;
   };
 }

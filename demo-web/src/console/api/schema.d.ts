@@ -2253,6 +2253,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/orders/{order}/credit-notes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the credit notes of an order, and what they leave of its invoices */
+        get: operations["get_orders_order_credit_notes"];
+        put?: never;
+        /** Issues a credit note, as the seller of an order; by default for the invoiced packs that were returned */
+        post: operations["post_orders_order_credit_notes"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/orders/{order}/invoices": {
         parameters: {
             query?: never;
@@ -2535,7 +2553,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Returns recorded packs to a supplier that is not a member */
+        /** Returns packs to a supplier that is not a member */
         post: operations["post_packs_return_outside"];
         delete?: never;
         options?: never;
@@ -2588,6 +2606,23 @@ export interface paths {
         put?: never;
         /** Cancels a shipment */
         post: operations["post_packs_ship_cancel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/packs/ship-outside": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ships packs and cases to a company that is not a member; any member can then receive the packs */
+        post: operations["post_packs_ship_outside"];
         delete?: never;
         options?: never;
         head?: never;
@@ -5640,6 +5675,13 @@ export interface components {
             /** @description The key's staff roles. */
             staff: string[];
         };
+        /** @description The credit notes of an order. */
+        CreditNoteList: {
+            /** @description The credit notes whose documents this node has, oldest first. Their amounts are positive. */
+            credit_notes: components["schemas"]["OrderInvoice"][];
+            /** @description The invoices without the credited packs. One that is credited in full is left out. */
+            net_invoices: components["schemas"]["OrderInvoice"][];
+        };
         /** @description A request to decline a proposal. */
         DeclineRequest: {
             /** @description The reason. */
@@ -6422,7 +6464,7 @@ export interface components {
             quantity: number;
         };
         /** @description An action on a pack or unit. Unless stated otherwise, its endpoint is `POST /v1/packs/` followed by its name. */
-        ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy" | "write-off-partly";
+        ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-outside" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy" | "write-off-partly";
         /** @description A pack, case or pallet as the caller may see it. */
         ItemDetails: {
             /** @description The actions that the caller may take now. */
@@ -8752,6 +8794,8 @@ export interface components {
              * @default []
              */
             lines?: components["schemas"]["ReceiptLineChange"][];
+            /** @description The number or ID of the order that the goods were for. The receipt must have none, or leave it with `without_order`. */
+            order?: string | null;
             /** @description The reason. It must not name a patient. */
             reason: string;
             /**
@@ -9869,6 +9913,11 @@ export interface components {
             other: number;
             /**
              * Format: uint64
+             * @description Shipped out of the network, and not received by a member since. The sender must contact its customers.
+             */
+            outside?: number | null;
+            /**
+             * Format: uint64
              * @description Quarantined or locked.
              */
             quarantined: number;
@@ -9971,6 +10020,8 @@ export interface components {
             countersigner: string | null;
             /** @description Each changed line before and after. */
             lines: components["schemas"]["ReceiptLine"][][];
+            /** @description The order that the receipt was put on. */
+            new_order?: string | null;
             /** @description The order that the receipt was taken off. */
             order?: string | null;
             /** @description The reason. */
@@ -10377,7 +10428,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown" | "blocked-return";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown" | "blocked-return" | "custody-gap" | "recall-reported" | "suspect-pack";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -10952,7 +11003,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */
@@ -17868,6 +17919,85 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_orders_order_credit_notes: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                order: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CreditNoteList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CreditNoteList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_orders_order_credit_notes: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                order: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewInvoice"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrderInvoice"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrderInvoice"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     get_orders_order_invoices: {
         parameters: {
             query?: never;
@@ -18865,6 +18995,61 @@ export interface operations {
                 site?: string;
                 /** @description A reason number from events.md. */
                 reason?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PackItem"][];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PacksDone"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PacksDone"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_packs_ship_outside: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+                /** @description `holder`, `issuer`, `regulator` or `shipper`. */
+                capacity?: string;
+                /** @description A GLN as a number; defaults to the node's site. */
+                site?: string;
+                /** @description A reason number from events.md. */
+                reason?: string;
+                /** @description The customer's name, up to 200 characters. */
+                customer?: string;
+                /** @description The number of the delivery note. */
+                delivery_note?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */

@@ -40,6 +40,7 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/packs/sample", ["Take a sample", "抽样"], "Took a sample"],
   ["POST /v1/packs/export", ["Export packs", "出口"], "Exported packs"],
   ["POST /v1/packs/ship", ["Ship packs", "发货"], "Shipped packs"],
+  ["POST /v1/packs/ship-outside", ["Ship out of the network", "发往非成员单位"], "Shipped packs out of the network"],
   ["POST /v1/packs/ship-cancel", ["Cancel a shipment", "取消发货"], "Cancelled a shipment"],
   ["POST /v1/packs/quarantine,POST /v1/stock/holds", ["Quarantine stock", "隔离"], "Quarantined stock"],
   [
@@ -148,6 +149,7 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/purchase-orders/{order}/cancel", ["Cancel an order", "取消订单"], "Cancelled order"],
   ["POST /v1/orders", ["Process an order", "处理订单"], "Processed an order"],
   ["POST /v1/orders/{order}/invoices", ["Enter an invoice", "录入发票"], "Entered an invoice for order"],
+  ["POST /v1/orders/{order}/credit-notes", ["Enter a credit note", "录入红字发票"], "Entered a credit note for order"],
   ["POST /v1/contracts", ["Switch on or change a contract", "启用或修改合约"], "Switched on or changed a contract"],
   ["POST /v1/contracts/{contract}/follow", ["Follow a contract", "加入合约"], "Followed contract"],
   ["POST /v1/contracts/{contract}/leave", ["Switch off a contract", "停用合约"], "Switched off contract"],

@@ -166,6 +166,14 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
     "This patient is recorded as deceased. Check who the medicine is for.",
     "该患者已登记死亡，请核对患者身份。",
   ],
+  "recall-reported": [
+    "Another member has reported a recall of this batch. It is not blocked here; check the report before anybody uses it.",
+    "已有其他单位报告该批号被召回，本单位尚未停用。使用前请先核实该报告。",
+  ],
+  "suspect-pack": [
+    "Another member has reported this serial number as suspect, so the pack may be a copy. Check its alert before you hand it over.",
+    "已有其他单位报告该追溯码可疑，本盒可能是仿冒品。交给患者前请先核实相应警报。",
+  ],
   "part-on-hold": [
     "Part of this batch is on hold here. Check that you took none of that part.",
     "本库位该批号有部分药品已隔离，请确认未从隔离药品中取药。",

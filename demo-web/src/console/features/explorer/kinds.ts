@@ -64,6 +64,7 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [903, "receive", ["Received", "收货"]],
   [904, "put-away", ["Put into storage", "入库上架"]],
   [905, "ward-issue", ["Issued to a ward", "发往病区"]],
+  [906, "ship-outside", ["Shipped out of the network", "发往非成员单位"]],
   [1000, "dispense", ["Dispensed", "发药"]],
   [1001, "dispense-partly", ["Dispensed part of a pack", "拆零发药"]],
   [1002, "sample", ["Took a sample", "抽样"]],

@@ -33,7 +33,16 @@ export interface ItemDialogProps {
 /** The form's fields, which have the names of the request's parameters. */
 type Values = Partial<
   Record<
-    "units" | "reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note" | "supplier" | "delivery_note",
+    | "units"
+    | "reason"
+    | "consignee"
+    | "site"
+    | "country"
+    | "allowance_minutes"
+    | "note"
+    | "supplier"
+    | "customer"
+    | "delivery_note",
     string | number | null
   >
 >;
@@ -99,7 +108,9 @@ export function ActionDialog({ allowed, item, code, name, onClose }: ItemDialogP
       initialValues={
         action === "return" && supplier
           ? { consignee: supplier }
-          : { supplier: item.receipt?.supplier ?? null, delivery_note: item.receipt?.delivery_note ?? null }
+          : action === "ship-outside"
+            ? {}
+            : { supplier: item.receipt?.supplier ?? null, delivery_note: item.receipt?.delivery_note ?? null }
       }
       onSubmit={submit}
       onClose={onClose}
@@ -133,9 +144,13 @@ function Fields({ action, item }: { action: Schema<"ItemAction">; item: Item }):
           <MemberSelect filter={isPartner} />
         </Form.Item>
       )}
-      {action === "return-outside" && (
+      {(action === "return-outside" || action === "ship-outside") && (
         <>
-          <Form.Item name="supplier" label={common("supplier")} rules={[{ required: true, whitespace: true }]}>
+          <Form.Item
+            name={action === "ship-outside" ? "customer" : "supplier"}
+            label={action === "ship-outside" ? words("consignee") : common("supplier")}
+            rules={[{ required: true, whitespace: true }]}
+          >
             <Input maxLength={100} />
           </Form.Item>
           <Form.Item name="delivery_note" label={words("deliveryNote")}>

@@ -108,6 +108,7 @@ const ICONS: Record<string, ReactNode> = {
   disaggregate: <InboxOutlined />,
   dissolve: <InboxOutlined />,
   ship: <TruckOutlined />,
+  "ship-outside": <TruckOutlined />,
   return: <TruckOutlined />,
   receive: <HomeOutlined />,
   release: <CheckOutlined />,

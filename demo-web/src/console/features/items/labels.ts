@@ -51,6 +51,7 @@ const EVENTS: Record<string, Text> = {
   disaggregate: ["Unpacked", "拆箱取出"],
   dissolve: ["Case emptied", "整箱拆箱"],
   ship: ["Shipped", "发货"],
+  "ship-outside": ["Shipped out of the network: no record until the next receipt", "发往非成员单位，再次收货前无记录"],
   "ship-cancel": ["Shipment cancelled", "取消发货"],
   return: ["Returned", "退货"],
   "return-outside": ["Returned to the supplier", "退回供应商"],
@@ -166,6 +167,13 @@ export const ACTIONS: Record<Schema<"ItemAction">, [label: Text, effect?: Text]>
     ["Nobody can dispense, ship or return it until it is unlocked.", "解锁之前，不得发药、发货或退货。"],
   ],
   ship: [["Ship", "发货"]],
+  "ship-outside": [
+    ["Ship to a non-member", "发往非成员单位"],
+    [
+      "It leaves your stock as a sale. Any member can then receive it, pack by pack.",
+      "按销售出库。此后任何成员单位均可逐盒扫码收货。",
+    ],
+  ],
   "ship-cancel": [
     ["Cancel the shipment", "取消发货"],
     ["It returns to your stock.", "药品将退回本单位库存。"],

@@ -179,8 +179,8 @@ export const FORM_MESSAGES = defineMessages({
   ],
   takeOver: ["Take over", "接管药品"],
   takeOverEffect: [
-    "Your organisation becomes this medicine’s manufacturer on the ledger. Check the details first. Only the regulator can reverse this.",
-    "本单位将成为该药品在账本上的生产企业，请先核对以下信息。接管后仅监管部门可以变更。",
+    "Your organisation becomes this medicine’s manufacturer on the ledger. Check the details first. Only the regulator can reverse this. Members can then receive a new batch, even one that is already on the market, only after you have registered its packs and shipped them, to a member or to a non-member.",
+    "本单位将成为该药品在账本上的生产企业，请先核对以下信息。接管后仅监管部门可以变更。此后的新批次（含已上市但尚未录入的批次）须由本单位登记追溯码并发货（发往成员或非成员单位），成员单位才能收货。",
   ],
   giveUp: ["Give up the registration", "放弃生产企业登记"],
   giveUpEffect: [

@@ -22,6 +22,7 @@ export interface StepDocument {
   /** The number of items whose shipment was cancelled. */
   withdrawn: number | undefined;
   isCancellation: boolean;
+  isCreditNote: boolean;
   missing: ReportedItem[];
   over: ReportedItem[];
   misaligned: ReportedItem[];
@@ -45,6 +46,7 @@ export function readDocument(step: Step): StepDocument {
     codes: list(document["codes"]).flatMap((code) => text(code) ?? []),
     withdrawn: count(document["withdrawn"]),
     isCancellation: step.step === "discrepancy" && document["cancelled"] === true,
+    isCreditNote: step.step === "sale" && "credit_note" in document,
     missing: list(document["missing"]).map(reportedItem),
     over: list(document["over"]).map(reportedItem),
     misaligned: list(document["misaligned"]).map(reportedItem),

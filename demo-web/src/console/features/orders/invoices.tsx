@@ -1,14 +1,14 @@
-// The invoices of an order, which the seller enters and both parties see.
+// The invoices and credit notes of an order, which the seller enters and both parties see.
 
 import { useQuery } from "@tanstack/react-query";
-import { Button, Card, Col, Form, Input, InputNumber, Row } from "antd";
+import { Button, Card, Col, Form, Input, InputNumber, Row, Space } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { type Override, overrideHeaders } from "../../api/override.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
-import { Code } from "../../components/display.js";
+import { Code, StatusTag } from "../../components/display.js";
 import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { formatAmount, formatPrice, withCurrency } from "../../i18n/format.js";
@@ -18,23 +18,21 @@ import { findDifferences, InvoiceStatus } from "./invoice_status.js";
 import { MESSAGES } from "./messages.js";
 
 type Invoice = Schema<"OrderInvoice">;
+type Kind = "invoices" | "credit-notes";
 
 /** The order's invoices. */
 export function Invoices({ order }: { order: Order }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
-  const [isEntering, setEntering] = useState(false);
-  const query = useQuery({
-    queryKey: ["invoices", order.id],
-    queryFn: async () =>
-      (await body(api.GET("/v1/orders/{order}/invoices", { params: { path: { order: order.id } } }))).invoices,
-  });
-  const lineName = useLineNames(query.data?.flatMap(({ lines }) => lines) ?? []);
+  const [entering, setEntering] = useState<Kind>();
+  const query = useQuery({ queryKey: ["invoices", order.id], queryFn: () => loadBilling(order.id) });
+  const net = query.data?.net ?? [];
+  const lineName = useLineNames(query.data?.rows.flatMap(({ lines }) => lines) ?? []);
   const isVoid =
     order.comparison === "not-compared" ||
     (order.status === "cancelled" && order.lines.every((line) => shipped(line) === 0));
   const mayEnter =
     order.supplier.member === user.member && user.may("post /v1/orders/{order}/invoices") && query.isSuccess && !isVoid;
-  const differences = findDifferences(order, query.data ?? []);
+  const differences = findDifferences(order, net);
   const showLines = ({ lines, currency }: Invoice): ReactNode =>
     lines.map((line, index) => (
       <div key={index}>
@@ -48,14 +46,21 @@ export function Invoices({ order }: { order: Order }): ReactNode {
       title={<h2>{t("invoices")}</h2>}
       extra={
         mayEnter && (
-          <Button size="small" onClick={() => setEntering(true)}>
-            {t("enterInvoice")}
-          </Button>
+          <Space>
+            {net.length > 0 && (
+              <Button size="small" onClick={() => setEntering("credit-notes")}>
+                {t("enterCreditNote")}
+              </Button>
+            )}
+            <Button size="small" onClick={() => setEntering("invoices")}>
+              {t("enterInvoice")}
+            </Button>
+          </Space>
         )
       }
     >
       <Loaded query={query}>
-        {(invoices) =>
+        {({ rows: invoices }) =>
           invoices.length === 0 ? (
             <span className="secondary">{t("noInvoices")}</span>
           ) : (
@@ -76,22 +81,38 @@ export function Invoices({ order }: { order: Order }): ReactNode {
                 {
                   title: t("total"),
                   align: "right",
-                  render: ({ total, currency }) => withCurrency(formatAmount(total, currency), currency),
+                  render: ({ total, currency, isCredit }) =>
+                    `${isCredit && total ? "−" : ""}${withCurrency(formatAmount(total, currency), currency)}`,
                 },
                 {
                   title: t("invoiceMatch"),
-                  render: (invoice) => (
-                    <InvoiceStatus order={order} invoice={invoice} differences={differences.get(invoice.id) ?? []} />
-                  ),
+                  render: (invoice) => {
+                    const found = differences.get(invoice.id);
+                    return found ? (
+                      <InvoiceStatus order={order} invoice={invoice} differences={found} />
+                    ) : (
+                      <StatusTag tone="neutral">{t(invoice.isCredit ? "creditNote" : "credited")}</StatusTag>
+                    );
+                  },
                 },
               ]}
             />
           )
         }
       </Loaded>
-      {isEntering && <InvoiceDialog order={order} earlier={query.data ?? []} onClose={() => setEntering(false)} />}
+      {entering && <InvoiceDialog kind={entering} order={order} earlier={net} onClose={() => setEntering(undefined)} />}
     </Card>
   );
+}
+
+/** Loads the invoices followed by the credit notes, and what those leave of the invoices. */
+async function loadBilling(order: string): Promise<{ rows: (Invoice & { isCredit?: boolean })[]; net: Invoice[] }> {
+  const request = { params: { path: { order } } };
+  const [{ invoices }, { credit_notes: notes, net_invoices: net }] = await Promise.all([
+    body(api.GET("/v1/orders/{order}/invoices", request)),
+    body(api.GET("/v1/orders/{order}/credit-notes", request)),
+  ]);
+  return { rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))], net };
 }
 
 const shipped = (line: Schema<"OrderLine">): number => line.in_transit + line.received;
@@ -101,12 +122,14 @@ interface Values {
   lines: { quantity: number; price: string }[];
 }
 
-/** Starts with the packs that were shipped and not yet invoiced, at the order's prices. */
+/** Starts with the packs that were shipped and not yet invoiced, at the order's prices, or with those to credit. */
 function InvoiceDialog({
+  kind,
   order,
   earlier,
   onClose,
 }: {
+  kind: Kind;
   order: Order;
   earlier: Invoice[];
   onClose: () => void;
@@ -119,10 +142,11 @@ function InvoiceDialog({
     earlier
       .flatMap((invoice) => invoice.lines)
       .reduce((sum, line) => sum + (line.product === product ? line.quantity : 0), 0);
+  const isCredit = kind === "credit-notes";
   const initialValues = {
     lines: lines.map((line) => ({
-      quantity: Math.max(0, shipped(line) - invoiced(line.product)),
-      price: formatPrice(line.price, order.currency),
+      quantity: Math.max(0, (isCredit ? -1 : 1) * (shipped(line) - invoiced(line.product))),
+      price: isCredit ? "" : formatPrice(line.price, order.currency),
     })),
   };
   const submit = (values: Values, override?: Override): Promise<unknown> => {
@@ -135,7 +159,7 @@ function InvoiceDialog({
       }))
       .filter(({ quantity }) => quantity > 0);
     if (billed.length === 0) throw new InputError(t("nothingBilled"));
-    return api.POST("/v1/orders/{order}/invoices", {
+    return api.POST(`/v1/orders/{order}/${kind}`, {
       params: { path: { order: order.id } },
       headers: overrideHeaders(override),
       body: { number: values.number.trim(), lines: billed },
@@ -143,9 +167,9 @@ function InvoiceDialog({
   };
   return (
     <FormDialog<Values>
-      title={t("invoiceTitle", { number: orderNumber(order) })}
-      submitLabel={t("sendInvoice")}
-      success={t("invoiceSent")}
+      title={t(isCredit ? "creditNoteTitle" : "invoiceTitle", { number: orderNumber(order) })}
+      submitLabel={t(isCredit ? "sendCreditNote" : "sendInvoice")}
+      success={t(isCredit ? "creditNoteSent" : "invoiceSent")}
       initialValues={initialValues}
       onSubmit={submit}
       onClose={onClose}
@@ -179,9 +203,15 @@ function InvoiceDialog({
               <Form.Item
                 name={["lines", index, "price"]}
                 label={t("price")}
-                rules={[{ required: line.price !== null, pattern: PRICE_PATTERN, message: t("priceFormat") }]}
+                rules={[
+                  { required: line.price !== null && !isCredit, pattern: PRICE_PATTERN, message: t("priceFormat") },
+                ]}
               >
-                <Input inputMode="decimal" suffix={printable(order.currency ?? "")} />
+                <Input
+                  inputMode="decimal"
+                  placeholder={isCredit ? t("asInvoiced") : ""}
+                  suffix={printable(order.currency ?? "")}
+                />
               </Form.Item>
             </Col>
           </Row>

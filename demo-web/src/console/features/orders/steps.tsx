@@ -35,7 +35,9 @@ export function Steps({ steps, order }: { steps: Step[]; order: Order | undefine
       ? "cancellation"
       : document.withdrawn
         ? "withdrawal"
-        : (KINDS.find((name) => name === step.step) ?? "other");
+        : document.isCreditNote
+          ? "creditNote"
+          : (KINDS.find((name) => name === step.step) ?? "other");
     return {
       key: step.index,
       color: step.step === "discrepancy" ? "red" : "gray",

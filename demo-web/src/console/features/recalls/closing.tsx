@@ -26,12 +26,18 @@ export function ClosingButtons({ progress }: Props): ReactNode {
   );
 }
 
-/** Says that the recall is closed, or that the member has declared its work complete. */
+/** Says that the recall is closed or the member's work is complete, and counts the packs that no member reports on. */
 export function ClosingNotice({ progress: { holders, closed_ms: closed } }: Props): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
   const time = closed ?? holders.find(({ member }) => member === user.member)?.completed_ms;
-  return time && <Alert type="info" showIcon title={t(closed ? "closed" : "completed", { time: formatTime(time) })} />;
+  const outside = holders.reduce((sum, { packs }) => sum + (packs.outside ?? 0), 0);
+  return (
+    <>
+      {time && <Alert type="info" showIcon title={t(closed ? "closed" : "completed", { time: formatTime(time) })} />}
+      {outside > 0 && <Alert type="warning" showIcon title={t("outside", { count: outside })} />}
+    </>
+  );
 }
 
 function StepButton({ step, progress: { product, lot } }: Props & { step: "complete" | "close" }): ReactNode {
@@ -73,6 +79,10 @@ const MESSAGES = defineMessages({
   closeEffect: [
     "Every member will see that it is closed. The goods stay blocked.",
     "各单位都将看到该召回已结案，药品仍不得使用。",
+  ],
+  outside: [
+    "Packs outside the network: {count}. No member has received them; their senders must contact their customers.",
+    "在非成员单位的药品：{count}。尚无成员单位收货，须由发货单位联系购货单位追回。",
   ],
   anyway: ["End the work anyway", "已知悉，仍予结束"],
   completed: ["Your organisation declared its work complete on {time}", "本单位已于 {time} 上报完成"],

@@ -197,6 +197,18 @@ export const MESSAGES = defineMessages({
     "Confirm only what is off the shelf. It stays in quarantine until you return it or write it off.",
     "请确认上述药品已从货架取下。退货或报损前保持隔离。",
   ],
+  movedReported: [
+    "Another member has reported a recall of goods that you have just moved. Check the report before anybody uses them.",
+    "刚才出库的药品已被其他单位报告召回，使用前请先核实该报告。",
+  ],
+  movedSuspect: [
+    "Another member has reported the serial number of a pack that you have just moved as suspect. Check its alert before anybody uses it.",
+    "刚才出库的药品，其追溯码已被其他单位报告可疑，使用前请先核实相应警报。",
+  ],
+  movedFromOutside: [
+    "The goods that you have just received have passed through a company that is not a member. Check the delivery papers and the seals.",
+    "刚才收货的药品经非成员单位流转，请核对随货同行单和包装封口。",
+  ],
   movedUnidentified: [
     "The goods that you just booked may be a recalled medicine under another name. Check the stock tasks before you hand them over.",
     "刚才登记的药品可能是被召回品种的其他名称，交付前请先在库存的“待核实”中核对。",

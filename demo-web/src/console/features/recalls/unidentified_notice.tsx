@@ -1,20 +1,33 @@
 import { Alert } from "antd";
 import { type ReactNode, useEffect, useState } from "react";
-import { apiEvents } from "../../api/client.js";
+import { apiEvents, DOUBTS } from "../../api/client.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 
-/** Warns about moved goods that cannot be told from a recalled medicine, until the user closes it. */
+/** Warns about moved goods that may be recalled or falsified, until the user closes it. */
 export function UnidentifiedNotice(): ReactNode {
-  const title = useMessages(MESSAGES)("movedUnidentified");
+  const t = useMessages(MESSAGES);
   const close = useMessages(COMMON)("close");
-  const [isShown, setShown] = useState(false);
+  const [shown, setShown] = useState<Doubt[]>([]);
   useEffect(() => {
-    const show = (): void => setShown(true);
-    apiEvents.addEventListener("unidentified", show);
-    return () => apiEvents.removeEventListener("unidentified", show);
+    const listening = new AbortController();
+    for (const doubt of DOUBTS)
+      apiEvents.addEventListener(doubt, () => setShown((others) => [...new Set([...others, doubt])]), {
+        signal: listening.signal,
+      });
+    return () => listening.abort();
   }, []);
-  const closable = { closeIcon: true, "aria-label": close, onClose: () => setShown(false) };
-  return isShown && <Alert type="warning" showIcon title={title} closable={closable} />;
+  const closable = { closeIcon: true, "aria-label": close, onClose: () => setShown([]) };
+  const title = shown.map((doubt) => t(TEXTS[doubt])).join(" ");
+  return title && <Alert type="warning" showIcon title={title} closable={closable} />;
 }
+
+type Doubt = (typeof DOUBTS)[number];
+
+const TEXTS = {
+  "unidentified-medicine": "movedUnidentified",
+  "recall-reported": "movedReported",
+  "suspect-pack": "movedSuspect",
+  "custody-gap": "movedFromOutside",
+} as const;

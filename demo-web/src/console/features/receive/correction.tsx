@@ -22,6 +22,7 @@ interface Values {
   reason: string;
   supplier?: string;
   withoutOrder?: boolean;
+  order?: string;
   lines?: (LineValues | undefined)[];
 }
 
@@ -32,13 +33,14 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
   const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
   const [reverse, setReverse] = useState(false);
   const isReversible = receipt.lines.every(({ action }) => action !== "receive");
-  const submit = ({ reason, supplier, withoutOrder = false, lines }: Values): Promise<unknown> =>
+  const submit = ({ reason, supplier, withoutOrder = false, order, lines }: Values): Promise<unknown> =>
     api.POST("/v1/goods-in/{number}/correct", {
       params: { path: { number: String(receipt.number) } },
       body: {
         reason,
         reverse,
         without_order: withoutOrder,
+        ...(order?.trim() && { order }),
         ...(supplier && supplier !== receipt.supplier && { supplier }),
         lines: receipt.lines.flatMap((line, index) => changeOf(line, index, lines?.[index] ?? {})),
       },
@@ -73,6 +75,11 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
               <Checkbox>{t("withoutOrder", { order: printable(receipt.order) })}</Checkbox>
             </Form.Item>
           )}
+          {!receipt.order && isReversible && (
+            <Form.Item name="order" label={t("forOrder")}>
+              <Input autoComplete="off" />
+            </Form.Item>
+          )}
           {receipt.lines.map(
             (line, index) =>
               line.action !== "in-stock" && (
@@ -103,9 +110,10 @@ export function useCorrectionTexts({ lines, corrections = [], late }: Receipt): 
   const describe = ({ lot, quantity, packs, price }: Line): string =>
     `${lot} ${quantity ? quantityText(quantity, language) : packs} × ${price ?? money("missing")}`;
   const texts = corrections.flatMap(
-    ({ time_ms: time, staff, countersigner, reason, supplier, order, lines: pairs }) => {
+    ({ time_ms: time, staff, countersigner, reason, supplier, order, new_order: newOrder, lines: pairs }) => {
       const changes = pairs.map((pair) => `${nameOf(pair[0]?.product ?? "")} ${pair.map(describe).join(" → ")}`);
       if (order) changes.push(t("withoutOrder", { order }));
+      if (newOrder) changes.push(t("withOrder", { order: newOrder }));
       const name = [staff, countersigner].filter(Boolean).join(" / ");
       return [...(supplier ? [supplier.join(" → ")] : []), ...changes].map((change) =>
         printable(t("history", { time: formatTime(time), name, change, reason })),
@@ -220,6 +228,8 @@ export const CORRECTION = defineMessages({
     "请核对包装上的有效期。库存和用药记录将随批号一并更正。",
   ],
   late: ["Late entry: the goods arrived on {time}. Reason: {reason}", "补录：实际到货时间 {time}。原因：{reason}"],
+  forOrder: ["Number of the order that these goods were for", "所属订单号"],
+  withOrder: ["These goods were for order {order}", "本单药品属于订单 {order}"],
   withoutOrder: ["These goods were not for order {order}", "本单药品不属于订单 {order}"],
   splitHint: [
     "Check the date on the pack. Patients so far count as possibly having either batch.",

@@ -6,7 +6,7 @@ import dayjs from "dayjs";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link } from "react-router";
 import { api, body } from "../../api/client.js";
-import { queryClient, useMedicineNames, useMemberNames } from "../../api/queries.js";
+import { queryClient, useInTransit, useMedicineNames, useMemberNames } from "../../api/queries.js";
 import { type User, useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { Figure } from "../../components/display.js";
@@ -100,8 +100,15 @@ export function IncomingList(): ReactNode {
   const [query, memberName, [draft, update]] = [useQuery(INCOMING), useMemberNames(), useDraft()];
   const isWide = Grid.useBreakpoint().md === true;
   const nameOf = useMedicineNames(query.data?.flatMap(({ products }) => products) ?? []);
+  const count = useInTransit().data?.reduce((sum, { packs }) => sum + packs, 0) ?? 0;
+  const hasOthers = query.data && count > query.data.reduce((sum, { advised }) => sum + advised, 0);
   return (
     <Card size="small" title={<h2>{t("incoming")}</h2>}>
+      {hasOthers && (
+        <p>
+          <Link to="/stock?view=inTransit">{t("allInTransit", { count })}</Link>
+        </p>
+      )}
       <Loaded query={query}>
         {(rows) => (
           <DataTable

@@ -147,6 +147,8 @@ const dayText = (day: number | null): string =>
 const PAGE_SIZE = 10;
 const WARNINGS = [
   "blocked-return",
+  "recall-reported",
+  "custody-gap",
   "possibly-recalled",
   "unidentified-medicine",
   "details-disputed",

@@ -21,6 +21,10 @@ export const MESSAGES = defineMessages({
   continue: ["Continue", "继续验收"],
   incoming: ["Deliveries on their way", "在途到货"],
   noIncoming: ["No member has announced a delivery", "暂无在途到货"],
+  allInTransit: [
+    "All packs in transit, also without a despatch advice: {count}",
+    "全部在途药品（含无发货通知的）：{count}",
+  ],
   despatched: ["Despatched", "发货日期"],
   delivery: ["Delivery", "到货"],
   todoReceive: [
@@ -97,6 +101,14 @@ export const MESSAGES = defineMessages({
   "warning.blocked-return": [
     "Returned goods that are faulty, recalled, on hold or expired. They stay blocked; keep them apart.",
     "退回的药品有质量问题或已召回、停用、过期，入库后仍不可使用，请单独存放。",
+  ],
+  "warning.recall-reported": [
+    "Another member has reported a recall of this batch. It is not blocked here; check the report before anybody uses it.",
+    "已有其他单位报告该批号被召回，本单位尚未停用。使用前请先核实该报告。",
+  ],
+  "warning.custody-gap": [
+    "Passed through a company that is not a member, so its route and storage there are unknown. Check the delivery papers and the seals.",
+    "经非成员单位流转，其间的流向和储存情况没有记录，请核对随货同行单和包装封口。",
   ],
   "warning.possibly-recalled": [
     "A recall letter may cover these goods. They are blocked until a pharmacist decides.",

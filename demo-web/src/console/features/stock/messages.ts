@@ -225,6 +225,15 @@ export const TASK_MESSAGES = defineMessages({
     "该药品的其他包装会被判为可疑。请经监管部门同意后放弃登记。",
   ],
   giveUp: ["Give it up", "放弃登记"],
+  "receipt-without-order": ["Receipt without its order", "入库单未关联订单"],
+  "receipt-without-order.task": [
+    "Order {other} shows a received batch as in transit",
+    "订单 {other} 的在途批号已有入库记录",
+  ],
+  "receipt-without-order.advice": [
+    "If those are the same goods, correct the receipt and enter this order.",
+    "如为同一批货，请更正入库单并填写该订单号。",
+  ],
   "overdue-order": ["Overdue order", "订单逾期"],
   "overdue-order.task": ["Order {other} is overdue", "订单 {other} 逾期未到货"],
   "overdue-order.advice": ["Ask the supplier, or cancel it.", "请向供应商催货，或取消订单。"],

@@ -3,7 +3,8 @@ import { Flex, Segmented } from "antd";
 import type { ReactNode } from "react";
 import { Link, useSearchParams } from "react-router";
 import { daysTo } from "../../../shared/hospital/days.js";
-import { api, body, type Schema } from "../../api/client.js";
+import type { Schema } from "../../api/client.js";
+import { useInTransit } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { StatusTag, type Tone } from "../../components/display.js";
@@ -102,11 +103,7 @@ function LineActions({ line }: { line: StockLine }): ReactNode {
 function InTransit({ toolbar }: { toolbar: ReactNode }): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
-  const query = useQuery({
-    queryKey: ["stock", "in-transit"],
-    queryFn: () => body(api.GET("/v1/stock", { params: { query: { current: "true" } } })),
-    select: ({ stock }) => stock.filter(({ standing, packs }) => standing === "in-transit" && packs > 0),
-  });
+  const query = useInTransit();
   const { medicine, batch } = useBatchColumns(query.data ?? []);
   return (
     <Loaded query={query}>

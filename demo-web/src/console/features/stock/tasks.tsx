@@ -188,6 +188,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
           </Decision>
         )
       );
+    case "receipt-without-order":
     case "overdue-order":
       return link("get /v1/purchase-orders/{order}", t("openOrder"), paths.order(other));
   }
@@ -249,6 +250,7 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "prescription-validity": "warning",
   "owned-by-mistake": "warning",
   "overdue-order": "warning",
+  "receipt-without-order": "warning",
   recount: "warning",
   "wrong-link": "error",
   "pack-size-differs": "warning",
