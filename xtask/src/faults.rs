@@ -2,7 +2,7 @@
 //!
 //! The node's tests inject the same faults a few times in every `cargo xtask test`.
 
-use crate::{Result, command, machine, paths, programs, setup, table};
+use crate::{Result, command, machine, paths, programs, semver, setup, table};
 use std::{ffi::OsString, path::PathBuf, time::Instant};
 
 /// The number of times each fault is injected.
@@ -26,9 +26,10 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         ["pauses"] => vec![("pauses::", "MEDPROOF_PAUSES", "30".into())],
         ["standby"] => vec![("recovery::standby::", "MEDPROOF_PROMOTIONS", "20".into())],
         ["outage"] => vec![("recovery::outage::a_synchronous_node_waits", "MEDPROOF_OUTAGE_SECONDS", "300".into())],
-        ["upgrade"] => {
-            vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", build_released_node()?.into())]
-        }
+        ["upgrade"] => vec![
+            ("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", build_release(FIRST_RELEASE)?.into()),
+            ("network_faults::the_last_release", "MEDPROOF_LAST_RELEASE", build_release(semver::BASELINE)?.into()),
+        ],
         ["servers"] => {
             setup::provide(&[&setup::SERVERS])?;
             vec![("scale::kills::", "MEDPROOF_SERVER_KILLS", "100".into())]
@@ -54,11 +55,12 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// Builds the released version of the node from its commit in the git history, and returns the binary's path.
-fn build_released_node() -> Result<PathBuf> {
-    let (sources, archive) = (paths::target().join("released"), paths::target().join("released.tar"));
+/// Builds a released node from its commit in the git history, and returns the binary's path.
+fn build_release(commit: &str) -> Result<PathBuf> {
+    let sources = paths::target().join("released").join(commit);
+    let archive = sources.with_extension("tar");
     std::fs::create_dir_all(&sources)?;
-    command::run(command::program("git").args(["archive", RELEASED, "--output"]).arg(&archive))?;
+    command::run(command::program("git").args(["archive", commit, "--output"]).arg(&archive))?;
     command::run(command::program("tar").arg("-xf").arg(&archive).current_dir(&sources))?;
     let mut cargo = command::cargo();
     cargo.args(["build", "--package", "medproof-node", "--bin", programs::NODE]).current_dir(&sources);
@@ -94,7 +96,7 @@ fn row(line: &str) -> Option<Vec<String>> {
 const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network | pauses | standby | outage \
                      | upgrade | simulation | servers";
 
-const RELEASED: &str = "1e0e874";
+const FIRST_RELEASE: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";
 
 /// The environment variable that enables the long network tests and their time limits.

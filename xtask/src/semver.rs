@@ -10,7 +10,7 @@ use std::fs;
 use std::path::Path;
 
 /// The last released commit.
-const BASELINE: &str = "ebfe16b";
+pub(crate) const BASELINE: &str = "ebfe16b";
 
 /// Fails if a library has a change that would need a new major version.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
