@@ -5,6 +5,7 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
+    stock_tables::Locations,
     stock_value::money,
     table::{local_time_ms, table},
 };
@@ -34,9 +35,9 @@ pub(crate) struct ReceiptCorrectionArgs {
     /// Put the receipt on the order that its goods were for.
     #[arg(long)]
     order: Option<String>,
-    /// The line to correct, as `goods-in show` numbers it.
+    /// The line to correct, as `goods-in show` numbers it. Repeatable.
     #[arg(long, value_name = "NUMBER", requires = "values")]
-    line: Option<usize>,
+    line: Vec<usize>,
     /// The right batch number.
     #[arg(long, group = "batch")]
     lot: Option<String>,
@@ -59,7 +60,7 @@ pub(crate) struct ReceiptCorrectionArgs {
 
 impl ReceiptCorrectionArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-        let line = self.line.map(|line| {
+        let lines = self.line.iter().map(|line| {
             json!({
                 "line": line, "lot": self.lot, "rest_lot": self.rest_lot, "expiry": self.expiry,
                 "quantity": self.quantity, "loose_units": self.loose_units, "price": self.price,
@@ -67,9 +68,9 @@ impl ReceiptCorrectionArgs {
         });
         let body = json!({
             "reason": self.reason, "reverse": self.reverse, "supplier": self.supplier,
-            "without_order": self.without_order, "order": self.order, "lines": line.as_slice(),
+            "without_order": self.without_order, "order": self.order, "lines": Vec::from_iter(lines),
         });
-        Ok(describe(context, &typed(&node.post(&format!("/v1/goods-in/{}/correct", self.number), &[], &body)?)?))
+        describe(context, node, &typed(&node.post(&format!("/v1/goods-in/{}/correct", self.number), &[], &body)?)?)
     }
 }
 
@@ -77,10 +78,11 @@ pub(super) fn show(context: &CommandContext, node: &NodeClient, number: u64) -> 
     let before = number.saturating_add(1).to_string();
     let page: GoodsReceiptPage = typed(&node.get("/v1/goods-in", &[("before", &before), ("most", "1")])?)?;
     let receipt = page.receipts.iter().find(|receipt| receipt.number == number);
-    Ok(describe(context, receipt.ok_or_else(|| NodeError::new(Code::RequestNotFound))?))
+    describe(context, node, receipt.ok_or_else(|| NodeError::new(Code::RequestNotFound))?)
 }
 
-fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
+fn describe(context: &CommandContext, node: &NodeClient, receipt: &GoodsReceipt) -> Result<CommandOutput> {
+    let locations = Locations::read(context, node)?;
     let output = &context.output;
     let labels = DisplayNameResolver::new(context);
     let cells = |line: &ReceiptLine| {
@@ -94,7 +96,15 @@ fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
     };
     let rows = (1_usize..).zip(&receipt.lines).map(|(number, line)| {
         let [medicine, lot, quantity, price] = cells(line);
-        [number.to_string(), medicine, lot, quantity, price, money(output, line.amount.as_deref())]
+        [
+            number.to_string(),
+            medicine,
+            lot,
+            locations.of(line.ward),
+            quantity,
+            price,
+            money(output, line.amount.as_deref()),
+        ]
     });
     let papers = [&receipt.supplier, &receipt.delivery_note, &receipt.order].into_iter().flatten().cloned();
     let mut lines = vec![Vec::from_iter([local_time_ms(receipt.time_ms)].into_iter().chain(papers)).join(" · ")];
@@ -118,5 +128,5 @@ fn describe(context: &CommandContext, receipt: &GoodsReceipt) -> CommandOutput {
     if !receipt.corrections.is_empty() {
         lines.extend(table(output, "columns.receipt-corrections", changes));
     }
-    CommandOutput::lines(lines, json!(receipt))
+    Ok(CommandOutput::lines(lines, json!(receipt)))
 }

@@ -3,11 +3,12 @@
 use super::{
     HOSPITAL, Staff, batch_code, gtin,
     prescriptions::{DISPENSE, packs, request, with},
-    region, trace_code, units,
+    region, tablets, trace_code, units,
 };
 use crate::stock_balance::fields;
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::identity::MemberId;
+use medproof_tests::calendar;
 use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -129,4 +130,103 @@ async fn tablets_that_happen_to_fill_a_pack_stay_tablets() {
     staff.amend(&receipt, json!({ "quantity": 8, "loose_units": 3 })).await;
     staff.post("/v1/stock/convert", json!({ "product": product, "lot": "A1", "reason": "Typo" })).await;
     assert_eq!(staff.balanced_units(&product).await, 153);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_batch_number_changes_only_the_lines_that_get_it() {
+    for (named, lots, of_old, usable) in
+        [(&[2][..], ["A1", "B2", "A1"], [1, 0], 20), (&[2, 3], ["A1", "B2", "B2"], [1, 0], 50)].into_iter().chain([(
+            &[1, 2, 3][..],
+            ["B2"; 3],
+            [0, 0],
+            140,
+        )])
+    {
+        let node = region().await;
+        let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+        let line = |quantity| json!({ "code": batch_code(&product, "A1"), "quantity": quantity, "medicine": tablets("Examplol") });
+        for name in ["ICU", "Ward 2"] {
+            staff.post("/v1/wards", json!({ "name": name })).await;
+        }
+        staff.receive(json!([line(10), with(line(2), "location", "ICU"), with(line(3), "location", "Ward 2")])).await;
+        staff.post(DISPENSE, request(&staff.patient().await, &product, packs(1))).await;
+        let lines = Vec::from_iter(named.iter().map(|line| json!({ "line": line, "lot": "B2" })));
+        let receipt = staff.post("/v1/goods-in/1/correct", json!({ "reason": "Typo", "lines": lines })).await;
+        assert_eq!(fields(&receipt["lines"], &["lot"]), json!(lots.map(|lot| [lot])));
+        staff.notice(&product, "A1").await;
+        assert_eq!(staff.affected(&product, "A1").await, of_old);
+        assert_eq!([staff.balanced_units(&product).await, staff.units(&product, "usable").await], [140, usable]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_scanned_line_gets_a_new_number_only_with_the_rest_of_its_batch() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    let line = |serial| json!({ "code": trace_code(1, serial).1, "lot": "A1", "expiry": calendar::expiry_date(), "medicine": tablets("Examplol") });
+    staff.receive(json!([line(1), with(line(2), "location", "ICU")])).await;
+    let change = |lines: &[u32]| json!({ "reason": "Typo", "lines": Vec::from_iter(lines.iter().map(|line| json!({ "line": line, "lot": "B2" }))) });
+    staff.refusal("/v1/goods-in/1/correct", change(&[2])).await;
+    let receipt = staff.post("/v1/goods-in/1/correct", change(&[1, 2])).await;
+    assert_eq!(fields(&receipt["lines"], &["lot"]), json!([["B2"], ["B2"]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_old_number_of_a_corrected_receipt_cannot_be_dispensed() {
+    let node = region().await;
+    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+    staff.amend(&staff.buy(&product, 10, "20").await, json!({ "lot": "B2" })).await;
+    let paper = json!({ "patient": staff.patient().await, "code": batch_code(&product, "A1") });
+    staff.refusal(DISPENSE, paper.clone()).await;
+    staff.refusal(DISPENSE, with(with(paper.clone(), "quantity", packs(1)), "allow_shortfall", true)).await;
+    staff.buy(&product, 1, "20").await;
+    staff.post(DISPENSE, paper).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn whole_packs_come_back_whole_after_a_corrected_pack_size() {
+    let node = region().await;
+    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+    staff.buy(&product, 10, "20").await;
+    let undone = staff.post(DISPENSE, request(&staff.patient().await, &product, packs(2))).await;
+    let given = staff.post(DISPENSE, request(&staff.patient().await, &product, packs(3))).await;
+    let bring_back = async |count| {
+        staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "quantity": packs(count) })).await
+    };
+    bring_back(1).await;
+    let details = staff.get(&format!("/v1/medicines/details?product={product}")).await["info"].clone();
+    staff.post("/v1/medicines/change", with(with(details, "product", product.as_str()), "pack_size", "20片/瓶")).await;
+    staff.post("/v1/stock/convert", json!({ "product": product, "lot": "A1", "reason": "Typo" })).await;
+    assert_eq!(staff.balanced_units(&product).await, 120);
+    staff.post("/v1/dispensings/undo", json!({ "dispensing": undone["id"] })).await;
+    bring_back(2).await;
+    assert_eq!((staff.balanced_units(&product).await, staff.amounts().await.as_str()), (200, "0 200 0 0 200 0"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_patient_who_got_returned_tablets_follows_their_box() {
+    for is_receipt in [true, false] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let code = &staff.receive_boxes(1, "Examplol", 1).await[0];
+        let product = trace_code(1, 0).0;
+        let given = staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await;
+        staff
+            .post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": code, "quantity": units(5) }))
+            .await;
+        let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+        staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
+        let paper = json!({ "patient": staff.patient().await, "product": product, "lot": "A1", "quantity": units(3) });
+        staff.post(DISPENSE, paper).await;
+        if is_receipt {
+            staff.amend(&json!({ "number": 1 }), json!({ "lot": "B2" })).await;
+        } else {
+            let expiry = calendar::expiry_date();
+            staff.post("/v1/packs/correct-batch", json!({ "code": code, "lot": "B2", "expiry": expiry })).await;
+        }
+        staff.notice(&product, "B2").await;
+        assert_eq!(staff.affected(&product, "B2").await, [1, 1]);
+        assert_eq!([staff.balanced_units(&product).await, staff.units(&product, "usable").await], [2, 0]);
+    }
 }

@@ -47,7 +47,7 @@ pub(super) struct BatchChange {
     pub(super) part: Option<Part>,
 }
 
-/// The line that was split off, if the batch's other lines keep their number.
+/// The counted line that changes, if the batch's other lines keep their number.
 #[derive(Clone, Copy)]
 pub(super) struct Part {
     /// Its index in the receipt.

@@ -18,7 +18,7 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem};
 use medproof_rules::body::SiteId;
 
-/// Checks the new batch numbers. A part that gets one becomes a line of its own.
+/// Checks the new batch numbers. A part that gets one becomes a line of its own, and other lines keep theirs.
 pub(super) fn batch_changes(
     node: &Node,
     caller: &Caller,
@@ -35,19 +35,50 @@ pub(super) fn batch_changes(
             let whole = change.filter(|_| typed.lot.is_none()).ok_or_else(|| refusal(&line, "invalid.receipt-rest"))?;
             change = split(node, caller, receipt, typed)?.map(|part| BatchChange { part: Some(part), ..whole });
         }
-        let Some(change) = change else { continue };
+        let Some(mut change) = change else { continue };
+        if change.part.is_none() && has_other_lines(receipt, new, (&line, typed)) {
+            if line.action != ReceiptAction::Count {
+                return Err(refusal(&line, "invalid.receipt-other-lines"));
+            }
+            let (packs, loose) = amount(&line);
+            let units = signed(packs * contents(node, caller, &line)?.size() + loose);
+            change.part = Some(Part { line: typed.line - 1, site: site(node, &line), units });
+        }
         changes.retain(|it| {
             it.part.or(change.part).is_some()
                 || (&it.product, &it.wrong, &it.right) != (&change.product, &change.wrong, &change.right)
         });
-        let overlaps =
-            |it: &BatchChange| it.wrong == change.wrong || it.wrong == change.right || it.right == change.wrong;
+        let overlaps = |it: &BatchChange| {
+            let is_other_line = it.part.zip(change.part).is_some_and(|(one, other)| one.line != other.line);
+            (it.wrong == change.wrong && !is_other_line) || it.wrong == change.right || it.right == change.wrong
+        };
         if changes.iter().any(|it| it.product == change.product && overlaps(it)) {
             return Err(refusal(&line, "invalid.receipt-batches"));
         }
         changes.push(change);
     }
     Ok(changes)
+}
+
+/// Returns true if the batch of `line` has goods in a line that does not get the same new number.
+fn has_other_lines(
+    receipt: &GoodsReceipt,
+    new: &NewReceiptCorrection,
+    (line, typed): (&ReceiptLine, &ReceiptLineChange),
+) -> bool {
+    let lot = |it: &ReceiptLineChange| it.lot.as_deref().map(|lot| lot.trim().to_uppercase());
+    (1..).zip(&receipt.lines).any(|(number, other)| {
+        (&other.product, &other.lot) == (&line.product, &line.lot)
+            && other.action != ReceiptAction::InStock
+            && amount(other) != (0, 0)
+            && !new.lines.iter().any(|it| it.line == number && lot(it) == lot(typed))
+    })
+}
+
+fn contents(node: &Node, caller: &Caller, line: &ReceiptLine) -> Result<PackContents, Problem> {
+    let (product, lot) = batch(line)?;
+    let view = node.view();
+    Ok(own::batch_contents(&view, &LedgerIndex::new(&view), &(caller.member, product, lot))?)
 }
 
 /// Moves what `typed` takes off a counted line into a new line. Returns `None` if that is nothing.
@@ -59,9 +90,7 @@ fn split(
 ) -> Result<Option<Part>, Problem> {
     let index = receipt.lines.len();
     let Some(line) = receipt.lines.get_mut(typed.line.wrapping_sub(1)) else { return Ok(None) };
-    let (product, lot) = batch(line)?;
-    let view = node.view();
-    let contents = own::batch_contents(&view, &LedgerIndex::new(&view), &(caller.member, product, lot))?;
+    let contents = contents(node, caller, line)?;
     let size = contents.size();
     let [before, after] = [amount(line), typed_amount(line, typed)].map(|(packs, loose)| packs * size + loose);
     if line.action != ReceiptAction::Count || !(1..=before).contains(&after) {

@@ -263,7 +263,7 @@ pub struct NewReceiptCorrection {
 pub struct ReceiptLineChange {
     /// The line's position in the receipt, from 1.
     pub line: usize,
-    /// The batch number. It applies to all lines of the batch.
+    /// The batch number. A scanned line gets one only together with the other lines of its batch.
     pub lot: Option<String>,
     /// The batch number of the packs that a smaller `quantity` takes off a counted line. They become a new line.
     pub rest_lot: Option<String>,

@@ -9,7 +9,7 @@ use super::{
 use crate::domain::{
     medicines::service::links,
     pack_history::{HistoryReader, LOOSE_RETURNS},
-    restrictions::notices,
+    restrictions::{mixed, notices},
     stock::counted::types::{EntryKind, JournalEntry},
 };
 use medproof_basics::keyring::to_hex;
@@ -35,7 +35,10 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
     let reason = &format!("{} → {} · {}", wrong.as_str(), right.lot.as_str(), pack.serial.as_str());
     // Units that a later patient has returned are on hold or released a second time.
     let twice: u64 = dispensings.iter().map(|it| u64::from(it.returned) * it.factor(contents)).sum();
+    let given: u64 = dispensings.iter().map(|it| u64::from(it.amount) * it.factor(contents)).sum();
+    let by_code = Vec::from_iter(dispensings.iter().map(|it| Some(to_hex(&it.id))));
     let mut removals = Vec::new();
+    let mut mixes = Vec::new();
     for product in links::products(&index, booking.member, &pack.product)? {
         for lot in notices::matching_lots(&index, &product, Some(wrong))?.iter().filter(|it| !it.is_same(&right.lot)) {
             let batch = Batch::find(&index, &product, lot)?;
@@ -43,7 +46,13 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
                 EntryKind::PatientReturn => returns.contains(&it.details.dispensing),
                 kind => kind == EntryKind::Adjustment && it.details.serial.as_deref() == Some(pack.serial.as_str()),
             };
-            let Some(entry) = journal.live_entries(&batch)?.into_iter().find(is_its) else { continue };
+            let mut since = Vec::from_iter(journal.live_entries(&batch)?.into_iter().skip_while(|it| !is_its(it)));
+            let Some(entry) = since.first().cloned() else { continue };
+            // Released units can leave under the batch number alone, and are then known by nothing else.
+            since.retain(|it| it.details.serial.is_none() && !by_code.contains(&it.details.dispensing));
+            if released > Some(given) && since.iter().any(|it| it.units_at(contents.size()) < 0) {
+                mixes.push((batch.clone(), since));
+            }
             let mut parts = vec![(SiteId(entry.site), released.unwrap_or(0).saturating_sub(twice), None)];
             for site in batch.sites(tx, booking.member)? {
                 let holds = journal.holds_at(&batch, site)?.into_iter();
@@ -73,5 +82,6 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
             journal.request_recount(right, site)?;
         }
     }
+    mixes.iter().try_for_each(|(batch, since)| journal.mix([batch, right], mixed::RETURNED, since))?;
     Ok(returned_boxes::add(tx, &key, (&right.product, right.lot.clone()), 0)?)
 }

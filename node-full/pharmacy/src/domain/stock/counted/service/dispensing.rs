@@ -111,7 +111,7 @@ pub(crate) fn dispense(
     }
     writer::commit(node, booking, EntryKind::Dispense, |writer| {
         let (stock, units) = check_dispensable(node, writer.tx, member, demand)?;
-        if let Some(size) = stock.contents.per_pack.filter(|_| is_in_units && !demand.is_whole) {
+        if let Some(size) = stock.contents.per_pack.filter(|_| is_in_units) {
             own::fix_pack_size(writer.tx, &batch.key(member), size)?;
         }
         let id = &booking.request;
@@ -232,8 +232,8 @@ fn check_dispensable(
     if units.unsigned_abs() <= stock.free() {
         return Ok((stock, units));
     }
+    require_current_number(rows, member, batch)?;
     if let Some(late) = demand.late {
-        require_current_number(rows, member, batch)?;
         let count = Moment::late(late).next_count(rows, &(batch.key(member), demand.site))?;
         if units.unsigned_abs() <= stock.units || count.is_some() {
             return Ok((stock, units));
@@ -370,6 +370,18 @@ impl Dispensing {
         let covered = if lacking > 0 { self.returned } else { 0 };
         self.shortfall = u16::try_from(lacking.div_ceil(factor)).map_or(self.amount, |count| count + covered);
         self.opened_units = lacking.next_multiple_of(factor) - lacking;
+    }
+
+    /// Counts the amounts in packs of `size` base units again, if all of them are whole packs.
+    pub(super) fn count_in_packs(&mut self, size: u64) {
+        let Some(size) = u16::try_from(size).ok().filter(|_| self.is_in_units && self.opened_units == 0) else {
+            return;
+        };
+        let counts = [&mut self.amount, &mut self.returned, &mut self.shortfall];
+        if counts.iter().all(|count| count.is_multiple_of(size)) {
+            counts.into_iter().for_each(|count| *count /= size);
+            self.is_in_units = false;
+        }
     }
 
     /// Returns the base units in one of the things that the amounts count.

@@ -103,11 +103,8 @@ impl JournalWriter<'_> {
     ) -> Result<u64, Problem> {
         let site = SiteId(entry.site);
         let mut dispensing = Dispensing::of_entry(self.tx, self.booking.member, entry)?;
-        if let Some(it) = dispensing.as_mut().filter(|it| old != new && it.is_in_units && it.is_whole)
-            && (it.returned, it.shortfall) == (0, 0)
-        {
-            it.amount /= u16::try_from(old).unwrap_or(1);
-            it.is_in_units = false;
+        if let Some(it) = dispensing.as_mut().filter(|it| old != new && it.is_whole) {
+            it.count_in_packs(old);
         }
         let is_loose = dispensing.as_ref().is_some_and(|it| it.is_in_units);
         let change = if is_loose {
