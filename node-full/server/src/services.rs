@@ -146,9 +146,14 @@ impl Services {
     /// Tells the other party of each order about its counted goods.
     async fn run_statements(&self) {
         loop {
-            let is_sent = job::resume_all(self.node.db(), &StatementDelivery(self.submitter())).await;
+            let is_sent = self.send_statements().await;
             tokio::time::sleep(if is_sent { SHORT_TICK } else { TICK }).await;
         }
+    }
+
+    /// Records the statements that are due. Returns false if any failed.
+    pub async fn send_statements(&self) -> bool {
+        job::resume_all(self.node.db(), &StatementDelivery(self.submitter())).await
     }
 
     /// Takes up the member keys that are created while the node runs.
@@ -283,9 +288,11 @@ impl Services {
         let handed_over = HandedOver(self.submitter());
         let returns = ReturnInspection(self.submitter());
         let missing = MissingAgain(self.submitter());
+        let batches = medproof_pharmacy::domain::stock::counted::service::disputed_batches::BatchComparison(&self.node);
         tokio::join!(
             returns.resume(),
             job::resume_all(db, &missing),
+            job::resume_all(db, &batches),
             job::resume_all(db, &handed_over),
             job::resume_all(db, &reversals),
             job::resume_all(db, &receiving),

@@ -90,6 +90,47 @@ async fn a_second_receipt_alerts_both_receivers() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_finder_of_a_copy_is_warned_about_the_other_pack() {
+    let node = region().await;
+    let [maker, first, second] = [MANUFACTURER, HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let code = &make(maker).await[0];
+    maker.post(SHIP, json!([code])).await;
+    first.post("/v1/goods-in", delivery(code)).await;
+    second.refusal("/v1/goods-in", delivery(code)).await;
+    first.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([code])).await;
+    assert_eq!(second.post("/v1/goods-in", delivery(code)).await["warnings"], json!(["suspect-pack"]));
+    assert_eq!(warnings(&second.send("/v1/packs/dispense", &json!([code])).await), "suspect-pack");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn closing_a_recall_asks_about_surplus_outside_and_unreached_patients() {
+    for gap in ["none", "outside", "patient"] {
+        let node = region().await;
+        let [maker, hospital, regulator] = [MANUFACTURER, HOSPITAL, REGULATOR].map(|it| Staff::of(&node, it));
+        let codes = make(maker).await;
+        maker.post(SHIP, json!([codes[0], codes[1], CASE])).await;
+        hospital.post("/v1/packs/receive", json!(codes)).await;
+        let first = json!([codes[0]]);
+        match gap {
+            "outside" => hospital.post("/v1/packs/return-outside", first).await,
+            "patient" => {
+                hospital.post("/v1/dispensings", json!({ "patient": hospital.patient().await, "code": codes[0] })).await
+            }
+            _ => hospital.post("/v1/packs/destroy", first).await,
+        };
+        recall(&node).await;
+        hospital.post("/v1/packs/return-outside", json!(codes[1..])).await;
+        let packs = &hospital.progress(&gtin(1), "A1").await["packs"];
+        assert_eq!((packs["returned"].as_u64(), packs["outside"].as_u64()), (Some(3), (gap == "outside").then_some(1)));
+        let ending = |confirmed: bool| json!({ "product": gtin(1), "lot": "A1", "confirmed": confirmed });
+        hospital.post("/v1/recalls/complete", ending(true)).await;
+        let response = regulator.send("/v1/recalls/close", &ending(false)).await;
+        assert_eq!(response.json()["is_confirmable"] == true, gap != "none", "{}", response.text());
+        regulator.post("/v1/recalls/close", ending(true)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_recall_counts_the_packs_outside_and_they_can_come_back() {
     let node = region().await;
     let [maker, hospital] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));

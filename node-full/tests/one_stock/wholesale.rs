@@ -7,6 +7,7 @@ use super::{
 use crate::{stock_balance::fields, test_node::TestNode};
 use medproof_basics::clock::format_time;
 use medproof_core::header::UnixMillis;
+use medproof_pharmacy::workflows::dispensing::service::counted;
 use serde_json::{Value, json};
 
 const WHOLESALER: u32 = 9;
@@ -307,5 +308,60 @@ async fn a_receipt_that_came_before_its_shipment_is_put_on_its_order() {
         assert_eq!(seller.get("/v1/purchase-orders/PO-1").await["status"], "delivered");
         assert_eq!(buyer.amounts().await, "0 80 0 0 80 0");
         correct(json!({ "without_order": true, "reason": "Wrong order" })).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn goods_whose_batch_is_in_dispute_stay_in_the_recall_of_the_sellers_batch() {
+    for is_seller_wrong in [true, false] {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        buyer.post("/v1/goods-in", goods("B2", 10)).await;
+        let paper = json!({ "patient": buyer.patient().await, "code": batch_code(&gtin(1), "B2"), "amount": 1 });
+        buyer.post("/v1/dispensings", paper).await;
+        let shipment = seller.post(SHIP, goods("A1", 10)).await;
+        Staff::of(&node, REGULATOR)
+            .post("/v1/recalls", json!({ "product": gtin(1), "lot": "A1", "measure": "recall" }))
+            .await;
+        let compare = async || {
+            let services = &node.app.services;
+            assert!(services.send_statements().await);
+            incoming(buyer).await;
+            services.resume_jobs().await;
+            counted::catch_up(&node.node, &services.records).unwrap();
+        };
+        compare().await;
+        assert_eq!(buyer.affected(&gtin(1), "A1").await, [0, 1]);
+        let is_disputed =
+            async || [seller.tasks().await, buyer.tasks().await].map(|it| it.contains(&json!("batch-disputed")));
+        assert_eq!((is_disputed().await, on_hand_and_usable(buyer).await), ([true; 2], [90, 0]));
+        assert_eq!(seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"], 10);
+        if is_seller_wrong {
+            seller
+                .post("/v1/stock/reverse", json!({ "entry": shipment["entries"][0]["number"], "reason": "Typo" }))
+                .await;
+            compare().await;
+            assert_eq!(on_hand_and_usable(buyer).await, [90, 90]);
+        } else {
+            buyer.amend(&json!({ "number": 1 }), json!({ "lot": "A1" })).await;
+            assert_eq!((buyer.affected(&gtin(1), "A1").await, on_hand_and_usable(buyer).await), ([1, 0], [90, 0]));
+        }
+        assert_eq!(is_disputed().await, [false; 2]);
+        assert_eq!(seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"], 0);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opened_pack_that_is_returned_for_a_fault_is_quarantined() {
+    for (reason, usable) in [(5, 56), (6, 50)] {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        sell(&node, "8", json!([codes[0]])).await;
+        buyer.post("/v1/packs/receive", json!([codes[0]])).await;
+        buyer.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 4 }])).await;
+        buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}&reason={reason}"), json!([codes[0]])).await;
+        node.app.services.resume_jobs().await;
+        assert_eq!(on_hand_and_usable(seller).await, [56, usable]);
     }
 }

@@ -4851,6 +4851,22 @@ export interface components {
             /** @description The member's packs on hand at each location. Null if the caller may not read the stock. */
             stock: components["schemas"]["LocationCount"][] | null;
         };
+        /** @description Counted goods that the seller has shipped as one batch, and the buyer has received as another. */
+        BatchDispute: {
+            /**
+             * Format: uint32
+             * @description The buyer's member ID.
+             */
+            buyer: number;
+            /** @description The order's number. */
+            number: string;
+            /** @description The product's code, as ordered. */
+            product: string;
+            /** @description The buyer's batch number. */
+            received_lot: string;
+            /** @description The seller's batch number. */
+            shipped_lot: string;
+        };
         /** @description A page of the member's packs of one batch, sorted by location and serial. */
         BatchPackPage: {
             /** @description The packs on this page, without their batch. */
@@ -9913,7 +9929,8 @@ export interface components {
             other: number;
             /**
              * Format: uint64
-             * @description Shipped out of the network, and not received by a member since. The sender must contact its customers.
+             * @description Shipped out of the network or returned there without a fault, and not received by a member since. The sender must
+             *     contact that company.
              */
             outside?: number | null;
             /**
@@ -10083,7 +10100,7 @@ export interface components {
              * @description Its further base units.
              */
             loose_units?: number | null;
-            /** @description The batch number. It applies to all lines of the batch. */
+            /** @description The batch number. A scanned line gets one only together with the other lines of its batch. */
             lot?: string | null;
             /** @description The cost of one pack. It applies to all lines of the batch. */
             price?: string | null;
@@ -10665,6 +10682,8 @@ export interface components {
         ShippedBatches: {
             /** @description The batches. */
             batches: components["schemas"]["ShippedBatch"][];
+            /** @description The batches about which the parties disagree. */
+            disputes?: components["schemas"]["BatchDispute"][];
             /** @description True if the other party has newer figures that have not reached this node. */
             is_outdated: boolean;
             /** @description For one order: true if the other party cannot know this member's newest figures yet. */
@@ -11003,7 +11022,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order" | "batch-disputed";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */

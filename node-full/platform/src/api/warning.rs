@@ -75,7 +75,7 @@ pub enum Warning {
     CustodyGap,
     /// Another member has reported a recall of the batch. It is not blocked here until staff enter a notice.
     RecallReported,
-    /// Another member has reported the pack's serial as suspect, and its alert is still open.
+    /// The pack's serial has been reported as suspect, and its alert is still open.
     SuspectPack,
 }
 

@@ -171,8 +171,8 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
     "已有其他单位报告该批号被召回，本单位尚未停用。使用前请先核实该报告。",
   ],
   "suspect-pack": [
-    "Another member has reported this serial number as suspect, so the pack may be a copy. Check its alert before you hand it over.",
-    "已有其他单位报告该追溯码可疑，本盒可能是仿冒品。交给患者前请先核实相应警报。",
+    "This serial number has been reported as suspect, so the pack may be a copy. Check its alert before you hand it over.",
+    "该追溯码已被报告为可疑，本盒可能是仿冒品。交给患者前请先核实相应警报。",
   ],
   "part-on-hold": [
     "Part of this batch is on hold here. Check that you took none of that part.",

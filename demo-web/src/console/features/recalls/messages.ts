@@ -202,8 +202,8 @@ export const MESSAGES = defineMessages({
     "刚才出库的药品已被其他单位报告召回，使用前请先核实该报告。",
   ],
   movedSuspect: [
-    "Another member has reported the serial number of a pack that you have just moved as suspect. Check its alert before anybody uses it.",
-    "刚才出库的药品，其追溯码已被其他单位报告可疑，使用前请先核实相应警报。",
+    "The serial number of a pack that you have just moved has been reported as suspect. Check its alert before anybody uses it.",
+    "刚才出库的药品，其追溯码已被报告为可疑，使用前请先核实相应警报。",
   ],
   movedFromOutside: [
     "The goods that you have just received have passed through a company that is not a member. Check the delivery papers and the seals.",

@@ -147,6 +147,7 @@ const dayText = (day: number | null): string =>
 const PAGE_SIZE = 10;
 const WARNINGS = [
   "blocked-return",
+  "suspect-pack",
   "recall-reported",
   "custody-gap",
   "possibly-recalled",

@@ -106,6 +106,10 @@ export const MESSAGES = defineMessages({
     "Another member has reported a recall of this batch. It is not blocked here; check the report before anybody uses it.",
     "已有其他单位报告该批号被召回，本单位尚未停用。使用前请先核实该报告。",
   ],
+  "warning.suspect-pack": [
+    "This serial number has been reported as suspect. See its alert before anybody uses the pack.",
+    "该追溯码已被报告为可疑，使用前请先核实警报。",
+  ],
   "warning.custody-gap": [
     "Passed through a company that is not a member, so its route and storage there are unknown. Check the delivery papers and the seals.",
     "经非成员单位流转，其间的流向和储存情况没有记录，请核对随货同行单和包装封口。",

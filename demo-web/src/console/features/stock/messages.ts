@@ -225,6 +225,15 @@ export const TASK_MESSAGES = defineMessages({
     "该药品的其他包装会被判为可疑。请经监管部门同意后放弃登记。",
   ],
   giveUp: ["Give it up", "放弃登记"],
+  "batch-disputed": ["Batch numbers differ", "双方批号不符"],
+  "batch-disputed.task": [
+    "The other party of order {other} has another batch number",
+    "订单 {other} 的对方记录的批号不同",
+  ],
+  "batch-disputed.advice": [
+    "Read the boxes. The buyer then corrects its receipt, or the seller reverses its shipment and enters it again.",
+    "请核对实物，由购货方更正入库单，或由供货方冲红后按正确批号重新发货。",
+  ],
   "receipt-without-order": ["Receipt without its order", "入库单未关联订单"],
   "receipt-without-order.task": [
     "Order {other} shows a received batch as in transit",

@@ -188,6 +188,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
           </Decision>
         )
       );
+    case "batch-disputed":
     case "receipt-without-order":
     case "overdue-order":
       return link("get /v1/purchase-orders/{order}", t("openOrder"), paths.order(other));
@@ -250,6 +251,7 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "prescription-validity": "warning",
   "owned-by-mistake": "warning",
   "overdue-order": "warning",
+  "batch-disputed": "error",
   "receipt-without-order": "warning",
   recount: "warning",
   "wrong-link": "error",

@@ -83,7 +83,7 @@ pub(crate) fn is_suspect(index: &LedgerIndex<'_>, member: MemberId, pack: &PackI
     Ok(leaf.is_taken_back() || leaf.is_returned_outside() || is_usable)
 }
 
-/// Notes that an alert has another member's report about a pack.
+/// Notes that an alert has a report about a pack: another member's, or the member's own about a copy.
 pub(crate) fn note_report(tx: &Transaction<'_>, member: MemberId, pack: &PackId, alert: &str) -> Result {
     REPORTED.insert(tx, &(member, pack.clone(), alert.to_owned()), &())
 }
@@ -108,5 +108,5 @@ fn suspect_key(pack: &PackId) -> PackId {
 const BATCHES: Table<(MemberId, PackId), Lot> = Table::new("box-batch");
 /// The log size at which each alert blocked a box.
 const SUSPECTS: Table<(MemberId, PackId, String), u64> = Table::new("box-suspect");
-/// The packs that other members have reported, with the IDs of their alerts.
+/// The reported packs, with the IDs of their alerts.
 const REPORTED: Table<(MemberId, PackId, String), ()> = Table::new("box-reported");

@@ -24,7 +24,10 @@ use crate::{
             has_had,
             inventory::service::{book::StockBook, wards},
         },
-        trade::service::orders::{self, receipts::Purchase, shipments},
+        trade::{
+            service::orders::{self, receipts::Purchase, shipments},
+            types::orders::ShippedBatch,
+        },
     },
     workflows::{
         corrections::scanned, dispensing::service::batch_correction, goods_in::service::receipts,
@@ -108,7 +111,17 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     tasks.extend(unidentified_medicines(node, index, member)?);
     tasks.extend(prescription_check(node, &index, member)?);
     tasks.extend(uncertain_stock(&book, member)?);
-    tasks.extend(receipts_without_order(node, &index, member)?);
+    let shipped = shipments::underway(node, member, false)?;
+    tasks.extend(receipts_without_order(node, &index, member, &shipped.batches)?);
+    for it in shipped.disputes {
+        let product = names::product(&it.product)?;
+        let lot = names::lot(if it.buyer == member.0 { &it.received_lot } else { &it.shipped_lot })?;
+        let task = StockTask::new(TaskKind::BatchDisputed, Some(it.number));
+        tasks.push(match own::info(&index, member, &product)? {
+            Some(info) => task.about(&product, &info, Some(&lot)),
+            None => task,
+        });
+    }
     tasks.sort_by_key(|task| {
         (!matches!(task.kind, TaskKind::PossibleRecall | TaskKind::UnidentifiedMedicine), task.kind)
     });
@@ -127,9 +140,14 @@ impl StockTask {
 }
 
 /// Lists the counted shipments that staff may have received before their figures arrived.
-fn receipts_without_order(node: &Node, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<StockTask>, Problem> {
+fn receipts_without_order(
+    node: &Node,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    underway: &[ShippedBatch],
+) -> Result<Vec<StockTask>, Problem> {
     let mut tasks = Vec::new();
-    for shipped in shipments::underway(node, member, false)?.batches.into_iter().filter(|it| it.buyer == member.0) {
+    for shipped in underway.iter().filter(|it| it.buyer == member.0) {
         let ordered = Purchase::find(node, member, &shipped.order)?.day();
         let lot = names::lot(&shipped.lot)?;
         for product in links::products(index, member, &names::product(&shipped.product)?)? {

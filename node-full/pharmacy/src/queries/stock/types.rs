@@ -203,6 +203,8 @@ pub enum TaskKind {
     WrongLink,
     /// A batch is on its way under the order `other`, and a receipt has it without an order: `POST /v1/goods-in/{number}/correct`.
     ReceiptWithoutOrder,
+    /// The other party of the order `other` has this batch under another number. One of them must correct its entry.
+    BatchDisputed,
 }
 
 /// The moves between a member's locations in a period.

@@ -1,7 +1,7 @@
 //! Stores alerts about packs, at most one open alert for each pack and problem.
 
 use super::{detect::Finding, follow_up::Step, suspect_pack};
-use crate::domain::{scanned::item_view, suspects::types::NewSuspicion};
+use crate::domain::{restrictions::boxes, scanned::item_view, suspects::types::NewSuspicion};
 use medproof_basics::{
     alert::{Alert, AlertOutcomeKind, storage as alert},
     code::Code,
@@ -103,6 +103,7 @@ fn raise_one(tx: &Transaction<'_>, member: MemberId, now: UnixMillis, mut incide
     }
     let key = incident.key(member);
     let quarantined = incident.quarantined.take();
+    let proven = incident.proven.take().map(|found| found.pack);
     let earlier = NEWEST.get(tx, &key)?.map(|id| Alert::load(tx, &id)).transpose()?.flatten();
     let alert = if let Some(open) = earlier.filter(is_open) {
         open
@@ -112,6 +113,7 @@ fn raise_one(tx: &Transaction<'_>, member: MemberId, now: UnixMillis, mut incide
         NEWEST.insert(tx, &key, &alert.id)?;
         alert
     };
+    proven.iter().try_for_each(|pack| boxes::note_report(tx, member, pack, &alert.id))?;
     quarantined.map_or(Ok(()), |pack| Step::quarantine(member, &pack).queue(tx, &alert.id))?;
     Ok(alert)
 }

@@ -262,6 +262,25 @@ pub struct ShippedBatches {
     pub is_outdated: bool,
     /// For one order: true if the other party cannot know this member's newest figures yet.
     pub is_unsent: bool,
+    /// The batches about which the parties disagree.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disputes: Vec<BatchDispute>,
+}
+
+/// Counted goods that the seller has shipped as one batch, and the buyer has received as another.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct BatchDispute {
+    /// The order's number.
+    pub number: String,
+    /// The buyer's member ID.
+    pub buyer: u32,
+    /// The product's code, as ordered.
+    pub product: String,
+    /// The seller's batch number.
+    pub shipped_lot: String,
+    /// The buyer's batch number.
+    pub received_lot: String,
 }
 
 /// The packs of one batch under one order.

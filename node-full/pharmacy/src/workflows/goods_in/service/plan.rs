@@ -11,7 +11,10 @@ use crate::domain::{stock::counted::service::batch::Batch, trade::service::retur
 use crate::{
     domain::{
         medicines::service::MAX_TEXT_BYTES,
-        restrictions::usability::{Purpose, Usability},
+        restrictions::{
+            boxes,
+            usability::{Purpose, Usability},
+        },
         stock::counted::{
             service as bulk,
             service::{batch::Amount, location},
@@ -104,6 +107,7 @@ impl Plan {
             is_returned: false,
             is_blocked: false,
             is_from_outside: false,
+            suspicion: None,
             plan: Self::default(),
             given: Given::default(),
             spellings: LotSpellings::default(),
@@ -191,6 +195,8 @@ pub(super) struct Planner<'a> {
     is_blocked: bool,
     /// Whether the current line is a member's pack that has been outside the network.
     is_from_outside: bool,
+    /// The warning, if the current line's serial has been reported.
+    suspicion: Option<Warning>,
     pub(super) plan: Plan,
     pub(super) given: Given,
     pub(super) spellings: LotSpellings,
@@ -266,6 +272,7 @@ impl Planner<'_> {
         self.is_returned = false;
         self.is_blocked = false;
         self.is_from_outside = false;
+        self.suspicion = None;
         let mut planned = PlannedLine {
             goods: None,
             medicine: None,
@@ -292,6 +299,8 @@ impl Planner<'_> {
         if planned.outcome.is_ok() && (self.is_returned || self.is_from_outside) && self.is_blocked {
             planned.site = location::store(self.node);
             planned.warning = Some(Warning::BlockedReturn);
+        } else if planned.outcome.is_ok() && self.suspicion.is_some() {
+            planned.warning = self.suspicion;
         } else if planned.outcome.is_ok() && self.is_reported(&planned) {
             planned.warning =
                 planned.warning.filter(|it| *it == Warning::PossiblyRecalled).or(Some(Warning::RecallReported));
@@ -391,6 +400,7 @@ impl Planner<'_> {
     fn registered_pack(&mut self, pack: PackId, goods: &mut Goods) -> Result<Option<ReceiptAction>, Problem> {
         let path = self.index.paths().pack(&pack);
         self.given.require_first(ItemReference::Pack(pack.clone()))?;
+        self.suspicion = boxes::is_reported(self.index.view(), self.member, &pack)?.then_some(Warning::SuspectPack);
         let leaf = match self.index.leaf(&path)? {
             Some(Leaf::Pack(leaf)) if !leaf.is_taken_back() => leaf,
             Some(Leaf::Pack(_)) | None => return Ok(None),

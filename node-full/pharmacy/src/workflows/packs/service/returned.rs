@@ -28,8 +28,10 @@ use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 
 /// Gives a return the reason "quality" if its sender has blocked one of its batches, because the seller cannot see that.
+/// A company that is not a member cannot see the ledger's restrictions either.
 pub(super) fn state_hold(node: &Node, member: MemberId, act: &mut Act) -> Result<(), Problem> {
     let returned = items::affected_by(act);
+    let is_outside = matches!(act, Act::ReturnOutside(_));
     let (Act::Return(Return { reason, .. }) | Act::ReturnOutside(ReturnOutside { reason, .. })) = act else {
         return Ok(());
     };
@@ -46,12 +48,14 @@ pub(super) fn state_hold(node: &Node, member: MemberId, act: &mut Act) -> Result
         let found = Usability::new(node, index, member).restrictions(&product, &lot)?;
         if found.iter().any(|it| !matches!(it, Restriction::Ledger { .. })) {
             *reason = ReturnReason::Quality;
+        } else if is_outside && !found.is_empty() && !is_fault(*reason) {
+            *reason = ReturnReason::Recall;
         }
     }
     Ok(())
 }
 
-/// The job, and the projection that stores one for each receipt of such packs. Its key is the receipt's log index.
+/// The job, and the projection that stores one for each arrival of such packs. Its key is that event's log index.
 pub struct ReturnInspection<'a>(pub Submitter<'a>);
 
 impl ReturnInspection<'_> {
@@ -75,11 +79,12 @@ impl Projection for ReturnInspection<'_> {
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> NodeResult<Vec<u64>> {
-        events_of(index, &[number::RECEIVE], first, limit)
+        events_of(index, &[number::RECEIVE, number::RETURN], first, limit)
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> NodeResult {
-        let member = index.sender(number::RECEIVE, LeafIndex(position))?;
+        let event = history::event_at(index, LeafIndex(position))?;
+        let member = if let Act::Return(it) = history::act_of(&event)? { it.consignee } else { event.head().member };
         if self.0.node.author().members().contains(&member) && !faulty_packs(index, LeafIndex(position))?.is_empty() {
             Self::PENDING.insert(tx, &position, &member)?;
         }
@@ -108,11 +113,14 @@ impl Job for ReturnInspection<'_> {
     }
 }
 
-/// Lists the packs that the receipt `at` takes back as faulty, except those that staff have released since.
+/// Lists the faulty packs that arrive with the event `at`, except those that staff have released since. An opened pack
+/// arrives with its return.
 fn faulty_packs(index: &LedgerIndex<'_>, at: LeafIndex) -> NodeResult<Vec<PackId>> {
+    let act = history::act_at(index, at)?;
     let mut faulty = Vec::new();
-    for item in items::affected_by(&history::act_at(index, at)?) {
-        faulty.extend(is_faulty(index, &item.path(&index.paths()))?.then_some(item));
+    for item in items::affected_by(&act) {
+        let has_arrived = matches!(act, Act::Receive(_)) || history::arrived_with_return(index, &item, at)?;
+        faulty.extend((has_arrived && is_faulty(index, &item.path(&index.paths()))?).then_some(item));
     }
     let mut packs = Vec::new();
     for pack in history::packs_at(index, faulty, at)? {

@@ -131,10 +131,11 @@ fn count_packs(
             return Ok(());
         }
         let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
-        for member in journey.returned_by.iter().filter(|member| **member != standing.holder) {
+        let outside_by = journey.shipped_outside_by.filter(|_| standing.holder == OUTSIDE);
+        for member in journey.returned_by.iter().filter(|it| **it != standing.holder && Some(**it) != outside_by) {
             counts.entry(*member).or_default().returned += 1;
         }
-        match (standing.holder, journey.shipped_outside_by) {
+        match (standing.holder, outside_by) {
             (OUTSIDE, Some(sender)) if standing.status == StockStatus::InTransit => {
                 *counts.entry(sender).or_default().outside.get_or_insert(0) += 1;
             }

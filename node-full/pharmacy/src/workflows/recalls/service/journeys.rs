@@ -1,5 +1,6 @@
 //! Finds the events of a pack and the members that sent it back, loose or inside a case.
 
+use crate::domain::trade::service::returns::is_faulty;
 use medproof_basics::error::Result;
 use medproof_core::{custody::CustodyStep, event::EventKind, identity::MemberId, log::LeafIndex, state::Path};
 use medproof_ledger::index::LedgerIndex;
@@ -17,7 +18,8 @@ pub(super) struct Journey {
     pub(super) returned_by: BTreeSet<MemberId>,
     /// True if its last event is a return to a supplier that is not a member.
     pub(super) is_returned_outside: bool,
-    /// The sender of its last journey, if that was a shipment out of the network.
+    /// The sender of its last journey, if that left the network. A return for a fault does not count, because the
+    /// supplier knows not to sell the pack.
     pub(super) shipped_outside_by: Option<MemberId>,
     /// True if it was written off as lost. Its state then says "destroyed".
     pub(super) is_lost: bool,
@@ -56,7 +58,11 @@ impl<'a> Journeys<'a> {
                 returned_by.insert(self.index.sender(*kind, *position)?);
             }
         }
-        let outside = events.last().filter(|(_, kind)| *kind == number::SHIP_OUTSIDE);
+        let outside = match events.last() {
+            last @ Some((_, number::SHIP_OUTSIDE)) => last,
+            last @ Some((_, number::RETURN_OUTSIDE)) if !is_faulty(self.index, path)? => last,
+            _ => None,
+        };
         let shipped_outside_by = outside.map(|(position, kind)| self.index.sender(*kind, *position)).transpose()?;
         Ok(Journey { returned_by, is_returned_outside, shipped_outside_by, is_lost })
     }

@@ -82,11 +82,8 @@ pub fn complete(
         return Err(invalid::parameter("lot").because("invalid.recall-uncollected").with("count", left));
     }
     if own.completed_ms.is_none() {
-        if own.patients.is_some_and(|it| it.reached < it.affected || it.is_incomplete()) && !request.confirmed {
-            return Err(unconfirmed("invalid.recall-unreached"));
-        }
-        if let Some(count) = own.packs.outside.filter(|_| !request.confirmed) {
-            return Err(unconfirmed("invalid.recall-outside").with("count", count));
+        if !request.confirmed {
+            require_no_gaps(std::slice::from_ref(&own))?;
         }
         let completion = (node.clock().now().0, responses::open_calls(&own));
         node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;
@@ -106,13 +103,28 @@ pub async fn close(
         block_in_place(|| ordered(node, call.caller, request))?;
     let read = || block_in_place(|| progress(node, records, call.caller, &product, lot.as_ref()));
     if closed_ms.is_none() {
-        let open = read()?.holders.iter().filter(|it| it.completed_ms.is_none()).count();
-        if open > 0 && !request.confirmed {
-            return Err(unconfirmed("invalid.recall-unfinished").with("count", open));
+        if !request.confirmed {
+            let holders = read()?.holders;
+            let open = holders.iter().filter(|it| it.completed_ms.is_none()).count();
+            if open > 0 {
+                return Err(unconfirmed("invalid.recall-unfinished").with("count", open));
+            }
+            require_no_gaps(&holders)?;
         }
         call.submit(submitter, Act::RecallClose(RecallClose { product: product.clone(), lot: lot.clone() })).await?;
     }
     read()
+}
+
+/// Asks for a confirmation if patients have not been reached, or packs are outside the network.
+fn require_no_gaps(holders: &[HolderProgress]) -> Result<(), Problem> {
+    if holders.iter().filter_map(|it| it.patients).any(|it| it.reached < it.affected || it.is_incomplete()) {
+        return Err(unconfirmed("invalid.recall-unreached"));
+    }
+    match holders.iter().filter_map(|it| it.packs.outside).sum::<u64>() {
+        0 => Ok(()),
+        count => Err(unconfirmed("invalid.recall-outside").with("count", count)),
+    }
 }
 
 fn ordered(node: &Node, caller: &Caller, request: &RecallEnding) -> Result<OrderedRecall, Problem> {

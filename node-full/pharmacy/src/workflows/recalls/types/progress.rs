@@ -82,7 +82,8 @@ pub struct RecallCounts {
     pub dispensed: u64,
     /// Sampled, exported, stolen, or missing at a stocktake.
     pub other: u64,
-    /// Shipped out of the network, and not received by a member since. The sender must contact its customers.
+    /// Shipped out of the network or returned there without a fault, and not received by a member since. The sender must
+    /// contact that company.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<u64>,
 }

@@ -12,6 +12,7 @@ pub(crate) mod box_contents;
 pub(crate) mod corrections;
 pub(crate) mod delivery_note;
 pub mod dispensing;
+pub mod disputed_batches;
 mod held_units;
 pub mod holds;
 pub mod journal;

@@ -226,6 +226,7 @@ pub(super) fn document_arrived(tx: &Transaction<'_>, parties: &[MemberId], posit
         let Some(head) = order_of(tx, id)? else { continue };
         if parties::is_statement(id) {
             open::mark(tx, &head, Digest(id.0))?;
+            STATEMENT_CHECKS.insert(tx, &head.id, &(position, true))?;
         }
         head.document(tx)?.map_or(Ok(()), |document| add_number(tx, &head, &document))?;
     }
@@ -308,6 +309,9 @@ fn add_step(
             let is_sale = header.kind == number::SALE && head.seller == Some(header.member);
             let sale = commitment.filter(|_| is_sale).map(|commitment| (header.day, commitment));
             LATER_STEPS.insert(tx, &(head.id, position), &(step.trade, sale))?;
+            if parties::is_statement(step.trade) {
+                STATEMENT_CHECKS.insert(tx, &head.id, &(position, false))?;
+            }
             ORDER_OF_STEP.insert(tx, &step.trade, &head.id)
         }
         _ => Ok(()),
@@ -329,7 +333,7 @@ fn add_number(tx: &Transaction<'_>, head: &OrderHead, document: &OrderDocument) 
 }
 
 /// The scope in which the index and the outside orders change.
-pub(super) const SCOPE: &str = "orders";
+pub(crate) const SCOPE: &str = "orders";
 
 const HEADS: Table<TradeId, StoredHead> = Table::new("order-head");
 
@@ -351,3 +355,6 @@ pub(super) const RETURNS: Table<(MemberId, LeafIndex), ()> = Table::new("order-r
 
 /// For each party, the steps whose documents this node lacks, each with its own or its order's ID.
 const MISSING: Table<(MemberId, LeafIndex), TradeId> = Table::new("order-missing-document");
+
+/// The orders whose batches must be compared again: the newest statement's log index, and whether it has been fetched.
+pub(crate) const STATEMENT_CHECKS: Table<TradeId, (LeafIndex, bool)> = Table::new("order-statement-check");

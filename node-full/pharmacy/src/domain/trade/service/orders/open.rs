@@ -6,7 +6,7 @@
 
 use super::{
     index::{self, OrderHead, Orders, RETURNS, SCOPE},
-    store,
+    shipments, store,
     tally::Tally,
 };
 use medproof_basics::{
@@ -32,9 +32,10 @@ pub(super) struct ClosedOrder {
 }
 
 impl ClosedOrder {
-    /// Describes a closed order. Returns `None` if something other than a return could still reopen it, or goods are underway.
+    /// Describes a closed order. Returns `None` if something other than a return could still reopen it, or goods are
+    /// underway or in dispute.
     pub(super) fn new(orders: &Orders, head: OrderHead, tally: &Tally) -> std::result::Result<Option<Self>, Problem> {
-        if tally.has_goods_underway(&orders.index(), head.buyer)? {
+        if tally.has_goods_underway(&orders.index(), head.buyer)? || shipments::has_disputes(orders, tally)? {
             return Ok(None);
         }
         for shipment in store::shipments(&orders.rows, head.id)? {

@@ -10,15 +10,16 @@ use super::{
 };
 use crate::domain::trade::{
     service::parties,
-    types::orders::{ShippedBatch, ShippedBatches},
+    types::orders::{BatchDispute, ShippedBatch, ShippedBatches},
 };
 use medproof_core::{
     coverage::is_same_lot,
     identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::node::Node;
-use medproof_platform::api::{names::product_text, problem::Problem};
+use medproof_platform::api::{names, names::product_text, problem::Problem};
 use medproof_platform::job::Job;
+use medproof_rules::body::TradeId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Lists the batches of the order with this number or ID.
@@ -53,6 +54,7 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
         let tally = Tally::of(orders, &order)?;
         let found = describe(orders, &order, &tally)?;
         all.is_outdated |= found.is_outdated;
+        all.disputes.extend(found.disputes);
         all.batches
             .extend(found.batches.into_iter().filter(|it| if is_buyer { it.in_transit > 0 } else { it.returning > 0 }));
         if !view::is_open(view::describe_tally(orders, &order, &tally)?.status) {
@@ -63,7 +65,7 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
     Ok(all)
 }
 
-/// Counts the packs of some batches that a member has sold by count, and that are in nobody's stock.
+/// Counts the packs of some batches that a member has sold by count, and that are in nobody's stock under that number.
 pub(crate) fn between_parties(
     node: &Node,
     seller: MemberId,
@@ -79,45 +81,95 @@ pub(crate) fn between_parties(
         let (_, product, lot, id) = sale?;
         let order = Order::with_id(orders, id)?;
         let code = product_key(&orders.index(), order.head.buyer, &order.as_ordered(&orders.index(), &product)?)?;
-        for it in describe(orders, &order, &Tally::of(orders, &order)?)?.batches {
+        let tally = Tally::of(orders, &order)?;
+        let flows = sum_flows(orders, &tally)?;
+        let ShippedBatches { batches, disputes, .. } = describe(orders, &order, &tally)?;
+        for it in batches {
             let is_its = product_key_text(&orders.index(), order.head.buyer, &it.product)? == product_text(&code);
             if is_its && !it.has_serials && is_same_lot(&it.lot, lot.as_str()) {
-                found.insert((id, it.product, it.lot, it.in_transit + it.returning));
+                let is_disputed = disputes.iter().any(|one| (&one.product, &one.shipped_lot) == (&it.product, &it.lot));
+                let own = flows.get(&(names::product(&it.product)?, it.lot.to_ascii_uppercase(), false));
+                let lacking = own.filter(|_| is_disputed).map_or(it.in_transit, Flows::lacking);
+                found.insert((id, it.product, it.lot, lacking + it.returning));
             }
         }
     }
     Ok(found.iter().map(|it| it.3).sum())
 }
 
+/// An order's disputes, with what the buyer needs to find their goods.
+pub(crate) struct DisputedPurchase {
+    pub(crate) buyer: MemberId,
+    pub(crate) ordered_ms: u64,
+    pub(crate) disputes: Vec<BatchDispute>,
+    /// The packs that the buyer has recorded under the order.
+    pub(crate) packs: Vec<PackId>,
+}
+
+/// Reads the disputes of an order. Returns `None` unless this node serves its buyer and has the newest figures.
+pub(crate) fn disputed(node: &Node, id: TradeId) -> Result<Option<DisputedPurchase>, Problem> {
+    let orders = &Orders::read(node)?;
+    let order = Order::with_id(orders, id)?;
+    let (buyer, ordered_ms) = (order.head.buyer, order.head.time_ms);
+    if !node.author().members().contains(&buyer) {
+        return Ok(None);
+    }
+    let tally = Tally::of(orders, &order)?;
+    let ShippedBatches { disputes, is_outdated, .. } = describe(orders, &order, &tally)?;
+    Ok((!is_outdated).then(|| DisputedPurchase {
+        buyer,
+        ordered_ms,
+        disputes,
+        packs: tally.recorded_packs().collect(),
+    }))
+}
+
+/// Returns true if the parties disagree about a batch.
+pub(super) fn has_disputes(orders: &Orders, tally: &Tally) -> Result<bool, Problem> {
+    Ok(!tally.seller.batches.is_empty() && disputed_lots(&sum_flows(orders, tally)?).next().is_some())
+}
+
+/// Pairs each batch that the buyer lacks with each one of which it has more than was shipped.
+fn disputed_lots(all: &FlowsByBatch) -> impl Iterator<Item = (&ProductCode, [&str; 2])> {
+    all.iter().filter(|(_, it)| it.received > it.shipped).flat_map(|((product, ..), received)| {
+        let lacking = all.iter().filter(move |((other, ..), it)| other == product && it.lacking() > 0);
+        lacking.map(move |(_, shipped)| (product, [shipped.lot.as_str(), received.lot.as_str()]))
+    })
+}
+
 fn describe(orders: &Orders, order: &Order, tally: &Tally) -> Result<ShippedBatches, Problem> {
     let Some(seller) = order.head.seller else { return Ok(ShippedBatches::default()) };
     let index = &orders.index();
     let progress = tally.progress(index, order.head.buyer, &|_| true)?;
+    let flows = sum_flows(orders, tally)?;
+    let disputes = Vec::from_iter(disputed_lots(&flows).map(|(product, [shipped, received])| BatchDispute {
+        number: order.label(),
+        buyer: order.head.buyer.0,
+        product: product_text(product),
+        shipped_lot: shipped.to_owned(),
+        received_lot: received.to_owned(),
+    }));
     let mut batches = Vec::new();
-    for ((product, _, has_serials), it) in sum_flows(orders, tally)? {
+    for ((product, _, has_serials), it) in flows {
         // The product's totals are the limit, because the parties may disagree about the batch.
         let total = progress.get(&product_key(index, order.head.buyer, &product)?).copied().unwrap_or_default();
         let returning = it.returned.saturating_sub(it.taken_back);
-        batches.extend(
-            (it.shipped + it.taken_back + returning > 0).then(|| ShippedBatch {
-                order: order.id_text(),
-                number: order.label(),
-                buyer: order.head.buyer.0,
-                seller: seller.0,
-                product: product_text(&product),
-                has_serials,
-                shipped: it.shipped,
-                in_transit: it
-                    .shipped
-                    .saturating_sub(it.received + it.taken_back.saturating_sub(it.returned))
-                    .min(total.in_transit),
-                returning: if has_serials { returning } else { returning.min(total.counted_returning) },
-                taken_back: it.taken_back,
-                lot: it.lot,
-            }),
-        );
+        batches.extend((it.shipped + it.taken_back + returning > 0).then(|| ShippedBatch {
+            order: order.id_text(),
+            number: order.label(),
+            buyer: order.head.buyer.0,
+            seller: seller.0,
+            product: product_text(&product),
+            has_serials,
+            shipped: it.shipped,
+            in_transit: it.lacking().min(total.in_transit),
+            returning: if has_serials { returning } else { returning.min(total.counted_returning) },
+            taken_back: it.taken_back,
+            lot: it.lot,
+        }));
     }
-    Ok(ShippedBatches { batches, is_unsent: false, is_outdated: tally.seller.is_outdated || tally.buyer.is_outdated })
+    let is_outdated = tally.seller.is_outdated || tally.buyer.is_outdated;
+    Ok(ShippedBatches { batches, is_unsent: false, is_outdated, disputes })
 }
 
 /// Both parties' packs of one batch.
@@ -128,6 +180,13 @@ struct Flows {
     received: u64,
     returned: u64,
     taken_back: u64,
+}
+
+impl Flows {
+    /// Returns the shipped packs that have neither arrived nor been refused at the door.
+    const fn lacking(&self) -> u64 {
+        self.shipped.saturating_sub(self.received + self.taken_back.saturating_sub(self.returned))
+    }
 }
 
 /// The flows by ordered product, batch number in upper case, and whether the ledger has them.

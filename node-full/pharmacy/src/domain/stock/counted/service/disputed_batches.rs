@@ -1,0 +1,105 @@
+//! Treats goods as mixed while their seller has shipped them under another batch number.
+//!
+//! Either party may be wrong. So a recall of the seller's batch blocks them and lists their patients, until the two agree
+//! or a count has read the boxes.
+
+use super::{
+    batch::Batch,
+    writer::{self, Booking, JournalWriter},
+};
+use crate::domain::{
+    medicines::service::{changes, links},
+    restrictions::{
+        mixed::{self, MIXES},
+        notices,
+    },
+    stock::counted::types::EntryKind,
+    trade::service::orders::{
+        index::{SCOPE, STATEMENT_CHECKS},
+        shipments::{self, DisputedPurchase},
+    },
+};
+use medproof_basics::db::{Scope, Table};
+use medproof_core::{hash::Digest, identity::Lot, log::LeafIndex};
+use medproof_ledger::node::Node;
+use medproof_platform::{
+    api::{names, problem::Problem},
+    job::Job,
+};
+use medproof_rules::body::TradeId;
+use tokio::task::block_in_place;
+
+/// The job that compares an order's batches after each statement.
+pub struct BatchComparison<'a>(pub &'a Node);
+
+impl Job for BatchComparison<'_> {
+    type Key = TradeId;
+    type Intent = (LeafIndex, bool);
+    type Output = ();
+
+    const PENDING: Table<TradeId, Self::Intent> = STATEMENT_CHECKS;
+
+    fn scope(_: &TradeId) -> Scope {
+        SCOPE.into()
+    }
+
+    async fn advance(&self, order: &TradeId, _: &Self::Intent) -> Result<Option<()>, Problem> {
+        block_in_place(|| compare(self.0, *order)).map(Some)
+    }
+}
+
+fn compare(node: &Node, order: TradeId) -> Result<(), Problem> {
+    let Some(purchase) = shipments::disputed(node, order)? else { return Ok(()) };
+    let member = purchase.buyer;
+    // No journal entry has so large a number.
+    let source = order.0.first_chunk().copied().map_or(0, u64::from_be_bytes) | 1 << 63;
+    let mut ended = MIXES.under(&node.view(), &member).keys().collect::<Result<Vec<_>, _>>()?;
+    ended.retain(|key| key.3.1 == source);
+    if ended.is_empty() && purchase.disputes.is_empty() {
+        return Ok(());
+    }
+    let booking = Booking { member, staff: "node", request: Digest::ZERO };
+    writer::commit(node, booking, EntryKind::Adjustment, |journal| {
+        for dispute in &purchase.disputes {
+            let shipped = names::lot(&dispute.shipped_lot)?;
+            for product in links::products(&journal.index, member, &names::product(&dispute.product)?)? {
+                for lot in notices::matching_lots(&journal.index, &product, Some(&names::lot(&dispute.received_lot)?))?
+                {
+                    let batch = Batch::find(&journal.index, &product, &lot)?;
+                    let key = (member, product.clone(), lot, (shipped.clone(), source));
+                    ended.retain(|it| *it != key);
+                    if !MIXES.contains(journal.tx, &key)? && add_possible(journal, &purchase, &batch, &shipped)? {
+                        MIXES.insert(journal.tx, &key, &mixed::UNSORTED)?;
+                        changes::note(journal.tx, member, &product)?;
+                    }
+                }
+            }
+        }
+        for key in &ended {
+            MIXES.remove(journal.tx, key)?;
+            changes::note(journal.tx, member, &key.1)?;
+        }
+        Ok(())
+    })
+    .map(drop)
+}
+
+/// Notes that the patients of `batch` since the order may have got `shipped`. Returns false if the goods' codes prove their batch.
+fn add_possible(
+    journal: &JournalWriter<'_>,
+    purchase: &DisputedPurchase,
+    batch: &Batch,
+    shipped: &Lot,
+) -> Result<bool, Problem> {
+    let mut since = journal.live_entries(batch)?;
+    since.retain(|it| it.time_ms >= purchase.ordered_ms);
+    journal.add_possible(&since, shipped)?;
+    let mut is_typed = !since.is_empty();
+    for pack in purchase.packs.iter().filter(|it| it.product == batch.product && mixed::has_typed_batch(&it.product)) {
+        if journal.index.lot_of(pack)?.is_some_and(|it| it.lot == batch.lot) {
+            journal.add_possible_box(pack.clone(), shipped)?;
+            is_typed = true;
+        }
+    }
+    Ok(is_typed)
+}
