@@ -9,7 +9,7 @@ use crate::stock_balance::fields;
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::identity::MemberId;
 use medproof_tests::calendar;
-use serde_json::json;
+use serde_json::{Value, json};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stock_money_and_patients_follow_the_batch_of_a_receipt() {
@@ -186,22 +186,31 @@ async fn the_old_number_of_a_corrected_receipt_cannot_be_dispensed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whole_packs_come_back_whole_after_a_corrected_pack_size() {
-    let node = region().await;
-    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
-    staff.buy(&product, 10, "20").await;
-    let undone = staff.post(DISPENSE, request(&staff.patient().await, &product, packs(2))).await;
-    let given = staff.post(DISPENSE, request(&staff.patient().await, &product, packs(3))).await;
-    let bring_back = async |count| {
-        staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "quantity": packs(count) })).await
-    };
-    bring_back(1).await;
-    let details = staff.get(&format!("/v1/medicines/details?product={product}")).await["info"].clone();
-    staff.post("/v1/medicines/change", with(with(details, "product", product.as_str()), "pack_size", "20片/瓶")).await;
-    staff.post("/v1/stock/convert", json!({ "product": product, "lot": "A1", "reason": "Typo" })).await;
-    assert_eq!(staff.balanced_units(&product).await, 120);
-    staff.post("/v1/dispensings/undo", json!({ "dispensing": undone["id"] })).await;
-    bring_back(2).await;
-    assert_eq!((staff.balanced_units(&product).await, staff.amounts().await.as_str()), (200, "0 200 0 0 200 0"));
+    // Loose tablets make the batch need a conversion.
+    for has_loose in [false, true] {
+        let node = region().await;
+        let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+        staff.buy(&product, 10, "20").await;
+        let dispense = async |quantity| staff.post(DISPENSE, request(&staff.patient().await, &product, quantity)).await;
+        let undo = async |given: Value| staff.post("/v1/dispensings/undo", json!({ "dispensing": given["id"] })).await;
+        let [undone, given] = [dispense(packs(2)).await, dispense(packs(3)).await];
+        let bring_back = async |count| {
+            staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "quantity": packs(count) })).await
+        };
+        bring_back(1).await;
+        if has_loose {
+            undo(dispense(units(1)).await).await;
+        }
+        let details = staff.get(&format!("/v1/medicines/details?product={product}")).await["info"].clone();
+        staff
+            .post("/v1/medicines/change", with(with(details, "product", product.as_str()), "pack_size", "20片/瓶"))
+            .await;
+        staff.post("/v1/stock/convert", json!({ "product": product, "lot": "A1", "reason": "Typo" })).await;
+        assert_eq!(staff.balanced_units(&product).await, 120);
+        undo(undone).await;
+        bring_back(2).await;
+        assert_eq!((staff.balanced_units(&product).await, staff.amounts().await.as_str()), (200, "0 200 0 0 200 0"));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -76,7 +76,9 @@ impl ReturnCorrection<'_> {
         let (_, batch) = dispensing.entry_and_batch(node)?;
         let pack = returned_boxes::scanned_box(journal.tx, member, &Digest(dispensing.id))?;
         let change = self.append(journal, &batch, pack.as_ref())?;
-        dispensing.add_returned(change, journal.stock(&batch, SiteId(self.entry.site))?.contents)?;
+        let contents = journal.stock(&batch, SiteId(self.entry.site))?.contents;
+        dispensing.follow_pack_size(journal.tx, contents)?;
+        dispensing.add_returned(change, contents)?;
         dispensing.returned_by = Some(journal.booking.request.0);
         dispensing.save(journal.tx).map(|()| change)
     }

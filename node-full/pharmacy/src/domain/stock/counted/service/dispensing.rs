@@ -111,7 +111,7 @@ pub(crate) fn dispense(
     }
     writer::commit(node, booking, EntryKind::Dispense, |writer| {
         let (stock, units) = check_dispensable(node, writer.tx, member, demand)?;
-        if let Some(size) = stock.contents.per_pack.filter(|_| is_in_units) {
+        if let Some(size) = stock.contents.per_pack.filter(|_| is_in_units && !demand.is_whole) {
             own::fix_pack_size(writer.tx, &batch.key(member), size)?;
         }
         let id = &booking.request;
@@ -275,6 +275,7 @@ pub(super) fn take_shortfalls(
         let is_relevant = kind == EntryKind::Adjustment && moment.precedes(number, time_ms);
         let Some(id) = details.dispensing.as_deref().and_then(from_hex).filter(|_| is_relevant) else { continue };
         let Some(mut dispensing) = Dispensing::find(writer.tx, member, &Digest(id))? else { continue };
+        dispensing.follow_pack_size(writer.tx, contents)?;
         let factor = dispensing.factor(contents);
         let open = u64::from(dispensing.shortfall.saturating_sub(dispensing.returned)) * factor;
         let covered = units.min(signed(open.saturating_sub(dispensing.opened_units)));
@@ -370,6 +371,15 @@ impl Dispensing {
         let covered = if lacking > 0 { self.returned } else { 0 };
         self.shortfall = u16::try_from(lacking.div_ceil(factor)).map_or(self.amount, |count| count + covered);
         self.opened_units = lacking.next_multiple_of(factor) - lacking;
+    }
+
+    /// Keeps whole packs whole if their size has been corrected since. A batch without loose units needs no conversion.
+    pub(crate) fn follow_pack_size(&mut self, rows: &impl Readable, contents: PackContents) -> Result<(), NodeError> {
+        let entry = journal::entry(rows, MemberId(self.member), self.newest_entry())?;
+        if let Some(booked) = entry.units.filter(|it| it.change != entry.units_at(contents.size())) {
+            self.count_in_packs(booked.contents.size());
+        }
+        Ok(())
     }
 
     /// Counts the amounts in packs of `size` base units again, if all of them are whole packs.

@@ -104,7 +104,7 @@ impl JournalWriter<'_> {
         let site = SiteId(entry.site);
         let mut dispensing = Dispensing::of_entry(self.tx, self.booking.member, entry)?;
         if let Some(it) = dispensing.as_mut().filter(|it| old != new && it.is_whole) {
-            it.count_in_packs(old);
+            it.count_in_packs(entry.units.map_or(old, |booked| booked.contents.size()));
         }
         let is_loose = dispensing.as_ref().is_some_and(|it| it.is_in_units);
         let change = if is_loose {

@@ -33,12 +33,7 @@ pub(crate) fn reverse(
         site.map(|site| location::require_known(node, writer.tx, booking.member, site)).transpose()?;
         let site = site.unwrap_or_else(|| origin(node, writer, &entry));
         let contents = writer.stock(&batch, site)?.contents;
-        // Earlier releases let the pack size change under a dispensing of whole packs.
-        if let Some(booked) = entry.units.filter(|it| it.change != entry.units_at(contents.size()))
-            && dispensing.corrected_entry.is_none()
-        {
-            dispensing.count_in_packs(booked.contents.size());
-        }
+        dispensing.follow_pack_size(writer.tx, contents)?;
         let (units, invented) = dispensing.take_back(reversal, contents)?;
         let pack = super::returned_boxes::scanned_box(writer.tx, booking.member, id)?;
         if matches!(reversal, Reversal::OnHold(_)) {
@@ -70,6 +65,7 @@ pub(crate) fn rebook(
     let (entry, wrong) = dispensing.entry_and_batch(node)?;
     let site = origin(node, writer, &entry);
     let stock = writer.stock(right, site)?;
+    dispensing.follow_pack_size(writer.tx, writer.stock(&wrong, site)?.contents)?;
     // A patient who has returned everything is still on recall lists.
     let is_returned = dispensing.returned == dispensing.amount && !dispensing.is_mistake;
     let (units, invented) =
