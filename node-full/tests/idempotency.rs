@@ -103,7 +103,7 @@ fn product_requests() -> Vec<TestRequest> {
         json_request("/v1/recalls", "", json!({ "measure": "recall", "product": product, "lot": "L2", "severity": 1 })),
         json_request("/v1/packs/destroy", "", json!([format!("]d201{product}21Q1"), format!("]d201{product}21Q2")])),
         json_request("/v1/recalls/complete", "", json!({ "product": product, "lot": "L2", "confirmed": true })),
-        json_request("/v1/recalls/close", "", json!({ "product": product, "lot": "L2" })),
+        json_request("/v1/recalls/close", "", json!({ "product": product, "lot": "L2", "confirmed": true })),
     ]
 }
 

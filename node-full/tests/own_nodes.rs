@@ -43,7 +43,8 @@ fn a_recall_is_followed_to_its_end_although_a_holder_was_cut_off() {
     regulator.json(&format!("pack unlock {} --as regulator", hospital.scan("A2")));
     hospital.json(&format!("pack quarantine {}", hospital.scan("A3")));
     hospital.json(&format!("recall complete {batch} --confirmed"));
-    regulator.wait_for_output(&format!("recall close {batch}"), "The regulator closed");
+    wait_until("the regulator has the declaration", || !row()["completed_ms"].is_null());
+    assert!(regulator.output(&format!("recall close {batch} --confirmed")).contains("The regulator closed"));
     hospital.wait_for_output(&format!("recall progress {batch}"), "The regulator closed");
     let own = &hospital.json(&format!("recall progress {batch}"))["holders"][0];
     for field in ["packs", "collection", "patients", "completed_ms"] {

@@ -53,7 +53,7 @@ pub(super) struct Stock {
 }
 
 /// The number of packs of each batch: one for each tried route, and one that the patient gets first.
-const PACKS: usize = TRIED.len() + 1;
+pub(super) const PACKS: usize = TRIED.len() + 1;
 const FIRST_USED: usize = TRIED.len();
 
 impl Stock {

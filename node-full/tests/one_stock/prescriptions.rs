@@ -2,7 +2,7 @@
 
 use super::{
     HOSPITAL, Staff, batch_code, gtin,
-    guarantees::{Arrival, Stock, arrive},
+    guarantees::{Arrival, PACKS, Stock, arrive},
     region, tablets, units, warnings,
 };
 use crate::patient_merge::merge_parameters;
@@ -88,7 +88,7 @@ async fn fill_and_undo(staff: Staff<'_>, stock: &Stock) {
     for _ in 0..2 {
         staff.send("/v1/dispensings/undo", &undo).await;
         assert_eq!(staff.remaining(patient).await, Some(4.0));
-        assert_eq!(staff.balanced_units(&stock.product).await, 140);
+        assert_eq!(staff.balanced_units(&stock.product).await, 10 * (PACKS as i64 - 1));
     }
     assert_eq!(staff.refusal(DISPENSE, stock.dispensing(2, packs(1))).await, "prescription.too-much");
     staff.post(&format!("/v1/prescriptions/{id}/stop"), json!({ "reason": "Changed" })).await;
@@ -248,7 +248,7 @@ async fn simultaneous_requests_never_exceed_a_line() {
         let requests: Vec<_> = (0..8).map(|position| stock.dispensing(position, packs(1))).collect();
         let responses = join_all(requests.iter().map(|request| staff.send(DISPENSE, request))).await;
         assert_eq!(responses.iter().filter(|response| response.status.is_success()).count(), 3);
-        assert_eq!(staff.balanced_units(&stock.product).await, 120);
+        assert_eq!(staff.balanced_units(&stock.product).await, 10 * (PACKS as i64 - 3));
     }
 }
 

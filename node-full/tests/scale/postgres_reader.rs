@@ -110,7 +110,7 @@ impl ThreeNodeFixture {
                 "contracts/{contract}/proof" => requests.push(path.replace("{contract}", "1") + "?key=overrides"),
                 "ledger/inclusions" => requests.push(format!("{path}?size=2&indexes=0,1")),
                 // The list of orders has the same contents.
-                "purchase-orders/{order}" | "orders/{order}/invoices" => {}
+                "purchase-orders/{order}" | "orders/{order}/invoices" | "orders/{order}/credit-notes" => {}
                 // Contracts are in the state tree and in a table that every node keeps itself.
                 "contracts/{contract}" | "contracts/{contract}/state" | "contracts/{contract}/activity" => {}
                 "contract-code/{code}" => requests.push(path.replace("{code}", "reorder")),
