@@ -66,7 +66,9 @@ test("a queued dispensing is amber until the ledger takes it, and a later refusa
   for (const medicine of ["Ibuprofen", "Aspirin"]) await row(page, medicine).locator(".dispense-success").waitFor();
   await click(page, "Back to dispensing");
   await shows(page, "The ledger refused a pack that Curie was given");
-  assert.deepEqual([await recorded(node, accepted), await recorded(node, refused)], [[[curie, 1]], []]);
+  // The patient has the refused pack, so the node records it as handed over.
+  await until(async () => (await recorded(node, refused)).length > 0);
+  assert.deepEqual([await recorded(node, accepted), await recorded(node, refused)], [[[curie, 1]], [[curie, 1]]]);
 
   const pharmacist = await openConsole(t, browser, node, "pharmacist", { path: "/outbox" });
   const [alert] = (await asked(node, "/v1/alerts?cause=outbox")).alerts;
