@@ -34,7 +34,10 @@ export const amendLetter = ({ id }: Letter, amendment: Schema<"LetterAmendment">
 export function allowedKinds(user: User): Letter["kind"][] {
   if (!user.may("post /v1/recalls/letters")) return [];
   const onLedger: Letter["kind"][] = user.may("post /v1/recalls") ? ["recall", "withdrawal"] : [];
-  return user.may("post /v1/recalls/notices") ? ["notice", ...onLedger] : onLedger;
+  if (!user.may("post /v1/recalls/notices")) return onLedger;
+  // A wholesaler may be recalling batches that it has issued, which a notice would block only in its own stock.
+  const isCareProvider = user.member_roles.some((role) => role === "hospital" || role === "pharmacy");
+  return isCareProvider ? ["notice", ...onLedger] : [...onLedger, "notice"];
 }
 
 /** Returns true if the letter is in force and the user may change it. */
