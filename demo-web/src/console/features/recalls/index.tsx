@@ -13,7 +13,7 @@ import { RecallList } from "./recall_list.js";
 import { RecallPage } from "./recall_page.js";
 import { loadReportTodos } from "./reports.js";
 import { loadRecallTodos } from "./todos.js";
-import { UnidentifiedNotice } from "./unidentified_notice.js";
+import { MovementWarnings } from "./movement_warnings.js";
 
 const handlesRecalls = (user: User): boolean => user.may("post /v1/packs/quarantine") || user.may("post /v1/recalls");
 
@@ -45,7 +45,7 @@ export const feature: Feature = {
         (await Promise.all([loadReportTodos(language), loadListedTodos(language)])).flat(),
     },
   ],
-  Notice: UnidentifiedNotice,
+  Notice: MovementWarnings,
   widgets: [
     { slot: "banner", order: 10, requires: READ_PROGRESS, component: RecallBanner },
     { slot: "card", order: 70, requires: READ_PROGRESS, component: RecallProgressCard },

@@ -127,7 +127,7 @@ impl<'a> EventCheck<'a> {
     fn of_box(&mut self, pack: &PackId) -> Result<Option<Restriction>> {
         if self.purpose() == Some(Purpose::HandOut)
             && (boxes::is_suspect(&self.index, self.member, pack)?
-                || handed_over::is_waiting(&self.index, self.member, pack)?)
+                || handed_over::has_absent_units(&self.index, self.member, pack)?)
         {
             return Ok(Some(Restriction::Hold));
         }

@@ -58,7 +58,7 @@ pub(crate) fn queue(tx: &Transaction<'_>, key: &(MemberId, PackId, Digest), inte
 }
 
 /// Returns true if the ledger counts units of the pack that a patient has, or that are missing and not in quarantine yet.
-pub(crate) fn is_waiting(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> NodeResult<bool> {
+pub(crate) fn has_absent_units(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> NodeResult<bool> {
     let key = (member, pack.clone());
     if WAS_MISSING.contains(index.view(), &key)? && index.quantity_left(pack)? > Some(0) {
         return Ok(true);

@@ -5,15 +5,49 @@
 
 use crate::domain::medicines::service::{links, own::BatchKey};
 use medproof_basics::{
-    db::{Readable, Table, Transaction},
+    db::{Codec, CodecError, Readable, Table, Transaction},
     error::Result,
 };
-use medproof_core::identity::{Lot, MemberId, PackId, ProductCode, ProductCodeScheme};
+use medproof_core::{
+    encoding::Reader,
+    identity::{Lot, MemberId, PackId, ProductCode, ProductCodeScheme},
+};
 use medproof_ledger::index::LedgerIndex;
+use medproof_rules::body::TradeId;
 use std::collections::BTreeSet;
 
-/// A batch, the other batch among its stock, and the first journal entry of that one's receipt, or [`RETURNED`].
-type MixKey = (MemberId, ProductCode, Lot, (Lot, u64));
+/// A batch, the other batch among its stock, and how that one got there.
+type MixKey = (MemberId, ProductCode, Lot, (Lot, MixSource));
+
+/// The cause of a mix.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum MixSource {
+    /// A patient brought the goods back.
+    Returned,
+    /// The receipt with this first journal entry was booked under the wrong number.
+    Receipt(u64),
+    /// The seller of this order has shipped the goods under the other number.
+    Order(TradeId),
+}
+
+/// A receipt is its entry's number. The other causes take numbers that no entry has.
+impl Codec for MixSource {
+    fn encode(&self, out: &mut Vec<u8>) {
+        match self {
+            Self::Returned => 0_u64.encode(out),
+            Self::Receipt(number) => number.encode(out),
+            Self::Order(id) => (u64::MAX, *id).encode(out),
+        }
+    }
+
+    fn decode(reader: &mut Reader<'_>) -> std::result::Result<Self, CodecError> {
+        Ok(match <u64 as Codec>::decode(reader)? {
+            0 => Self::Returned,
+            u64::MAX => Self::Order(Codec::decode(reader)?),
+            number => Self::Receipt(number),
+        })
+    }
+}
 
 /// Lists the other batches that were among the stock of `lot` at `time_ms`.
 pub(crate) fn others(
@@ -85,8 +119,6 @@ fn of_medicine(index: &LedgerIndex<'_>, member: MemberId, product: &ProductCode)
 
 /// The end of a mix that has not been sorted.
 pub(crate) const UNSORTED: u64 = u64::MAX;
-/// The source of goods that a patient brought back.
-pub(crate) const RETURNED: u64 = 0;
 /// The time at which each mix ended.
 pub(crate) const MIXES: Table<MixKey, u64> = Table::new("stock-mix");
 const BOXES: Table<(BatchKey, PackId), ()> = Table::new("stock-mix-box");

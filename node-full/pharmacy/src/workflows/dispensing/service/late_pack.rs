@@ -138,7 +138,7 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
         || usability.require_box(pack).is_err()
         || node.ledger().rules_version(index.view())? < 5
         || index.packed_in(&index.paths().pack(pack))?.is_some()
-        || handed_over::is_waiting(&index, member, pack)?
+        || handed_over::has_absent_units(&index, member, pack)?
         || late::written_off_since(&index, pack, time_ms)? > 0
     {
         return Ok(None);

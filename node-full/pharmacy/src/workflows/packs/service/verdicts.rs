@@ -206,7 +206,7 @@ fn own_findings(
     if let Some(ScannedBox { pack, returned, .. }) = &scanned {
         reasons.extend(boxes::is_suspect(&index, member, pack)?.then_some(Code::NodeStockSuspect.as_str()));
         found.extend(usability.recalled_serials(&pack.product)?.find(&pack.serial).cloned());
-        found.extend(handed_over::is_waiting(&index, member, pack)?.then_some(Restriction::Hold));
+        found.extend(handed_over::has_absent_units(&index, member, pack)?.then_some(Restriction::Hold));
         if index.canonical_pack(pack)?.is_none() {
             found.extend(stock_holds::on_box(&index, member, pack)?.map(|_| Restriction::Hold));
         }

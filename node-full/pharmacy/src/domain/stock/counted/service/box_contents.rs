@@ -9,7 +9,7 @@ use super::{
 use crate::domain::{
     medicines::service::links,
     pack_history::{HistoryReader, LOOSE_RETURNS},
-    restrictions::{mixed, notices},
+    restrictions::{mixed::MixSource, notices},
     stock::counted::types::{EntryKind, JournalEntry},
 };
 use medproof_basics::keyring::to_hex;
@@ -82,6 +82,6 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
             journal.request_recount(right, site)?;
         }
     }
-    mixes.iter().try_for_each(|(batch, since)| journal.mix([batch, right], mixed::RETURNED, since))?;
+    mixes.iter().try_for_each(|(batch, since)| journal.mix([batch, right], MixSource::Returned, since))?;
     Ok(returned_boxes::add(tx, &key, (&right.product, right.lot.clone()), 0)?)
 }

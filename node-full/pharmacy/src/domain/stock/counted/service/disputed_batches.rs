@@ -10,13 +10,13 @@ use super::{
 use crate::domain::{
     medicines::service::{changes, links},
     restrictions::{
-        mixed::{self, MIXES},
+        mixed::{self, MIXES, MixSource},
         notices,
     },
     stock::counted::types::EntryKind,
     trade::service::orders::{
+        disputes::{self, DisputedPurchase},
         index::{SCOPE, STATEMENT_CHECKS},
-        shipments::{self, DisputedPurchase},
     },
 };
 use medproof_basics::db::{Scope, Table};
@@ -49,10 +49,9 @@ impl Job for BatchComparison<'_> {
 }
 
 fn compare(node: &Node, order: TradeId) -> Result<(), Problem> {
-    let Some(purchase) = shipments::disputed(node, order)? else { return Ok(()) };
+    let Some(purchase) = disputes::of_purchase(node, order)? else { return Ok(()) };
     let member = purchase.buyer;
-    // No journal entry has so large a number.
-    let source = order.0.first_chunk().copied().map_or(0, u64::from_be_bytes) | 1 << 63;
+    let source = MixSource::Order(order);
     let mut ended = MIXES.under(&node.view(), &member).keys().collect::<Result<Vec<_>, _>>()?;
     ended.retain(|key| key.3.1 == source);
     if ended.is_empty() && purchase.disputes.is_empty() {

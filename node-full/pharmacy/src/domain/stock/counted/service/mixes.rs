@@ -10,7 +10,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::{changes, own::BatchKey},
-    restrictions::mixed::{self, MIXES},
+    restrictions::mixed::{self, MIXES, MixSource},
     stock::counted::types::JournalEntry,
 };
 use medproof_basics::{
@@ -23,8 +23,12 @@ use medproof_rules::body::SiteId;
 
 impl JournalWriter<'_> {
     /// Notes that units of `right` were among those of `wrong` during its entries `since`, and asks for a count of both.
-    /// `source` is the first entry of their receipt, or [`mixed::RETURNED`].
-    pub(super) fn mix(&self, [wrong, right]: [&Batch; 2], source: u64, since: &[JournalEntry]) -> Result<(), Problem> {
+    pub(super) fn mix(
+        &self,
+        [wrong, right]: [&Batch; 2],
+        source: MixSource,
+        since: &[JournalEntry],
+    ) -> Result<(), Problem> {
         self.add_possible(since, &right.lot)?;
         for site in sites(since) {
             for batch in [wrong, right] {
@@ -41,7 +45,7 @@ impl JournalWriter<'_> {
     /// Notes that units come back which left at `time_ms`. If the batch was mixed then, it is mixed again.
     pub(crate) fn reopen_mixes(&self, batch: &Batch, site: SiteId, time_ms: u64) -> Result<(), Problem> {
         for other in mixed::others(&self.index, self.booking.member, (&batch.product, &batch.lot), time_ms)? {
-            self.open_mix(batch, (other, mixed::RETURNED))?;
+            self.open_mix(batch, (other, MixSource::Returned))?;
             self.request_recount(batch, site)?;
         }
         Ok(())
@@ -113,7 +117,7 @@ impl JournalWriter<'_> {
         )?)
     }
 
-    fn open_mix(&self, batch: &Batch, other: (Lot, u64)) -> NodeResult {
+    fn open_mix(&self, batch: &Batch, other: (Lot, MixSource)) -> NodeResult {
         MIXES.insert(self.tx, &(self.booking.member, batch.product.clone(), batch.lot.clone(), other), &mixed::UNSORTED)
     }
 }

@@ -14,6 +14,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::{links, own::BatchKey},
+    restrictions::mixed::MixSource,
     stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
 };
 use medproof_basics::{db::Table, keyring::from_hex};
@@ -71,7 +72,7 @@ impl JournalWriter<'_> {
         for other in self.counted_batches(&batch.product)? {
             let surplus = self.difference_after((&other, site), number)?.unwrap_or(0);
             if !other.lot.is_same(&batch.lot) && (surplus > 0 || self.has_shortfall((&other, site), arrival_ms)?) {
-                self.mix([&other, batch], number, &self.entries_since(&other, number)?)?;
+                self.mix([&other, batch], MixSource::Receipt(number), &self.entries_since(&other, number)?)?;
                 if own.is_none() {
                     units -= self.lend([batch, &other], (site, number), units)?;
                 }
@@ -191,7 +192,7 @@ impl JournalWriter<'_> {
         // While nothing has left, the two entries have put everything right.
         let has_left = |it: &JournalEntry| it.kind != EntryKind::Receipt || it.details.serial.is_some();
         if since.iter().any(has_left) {
-            self.mix([&wrong, right], receipt.number, &since)?;
+            self.mix([&wrong, right], MixSource::Receipt(receipt.number), &since)?;
         }
         Ok(())
     }

@@ -12,7 +12,7 @@ use super::{
 use crate::domain::{
     pack_history::has_loose_returns,
     restrictions::{
-        mixed,
+        mixed::MixSource,
         stock_holds::{StoredHold, box_name},
         types::HoldReason,
     },
@@ -207,7 +207,7 @@ impl JournalWriter<'_> {
         let Some(first) = returns.values().min().filter(|_| traced < signed(returned)) else { return Ok(()) };
         let mut since = self.live_entries(wrong)?;
         since.retain(|it| it.number >= *first);
-        self.mix(batches, mixed::RETURNED, &since)
+        self.mix(batches, MixSource::Returned, &since)
     }
 
     /// Finds the entry of each return by its time, which is also that of its hold.

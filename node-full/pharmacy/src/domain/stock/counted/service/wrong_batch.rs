@@ -13,7 +13,7 @@ use super::{
 use crate::domain::{
     medicines::service::own,
     restrictions::{
-        mixed::{self, MIXES},
+        mixed::{self, MIXES, MixSource},
         stock_holds::StoredHold,
         types::HoldReason,
     },
@@ -69,7 +69,7 @@ impl WrongBatch<'_> {
         if is_certain {
             RENUMBERED.insert(journal.tx, &wrong.key(member), &(right.lot.clone(), journal.last_number()))?;
         } else {
-            journal.mix([wrong, right], root, &since)?;
+            journal.mix([wrong, right], MixSource::Receipt(root), &since)?;
         }
         Ok(MovedReceipt { restated, since, is_certain })
     }
@@ -79,15 +79,15 @@ impl WrongBatch<'_> {
         let Self { wrong, right, .. } = self;
         let mut entries = Vec::new();
         for (key, until_ms) in mixed::of_product(journal.tx, journal.booking.member, &wrong.product)? {
-            let (member, product, lot, (other, receipt)) = key.clone();
-            let is_own = receipt == root && other == wrong.lot;
+            let (member, product, lot, (other, source)) = key.clone();
+            let is_own = source == MixSource::Receipt(root) && other == wrong.lot;
             if is_own && self.part.is_none() {
                 MIXES.remove(journal.tx, &key)?;
             }
             if is_own && lot != right.lot {
                 MIXES.insert(
                     journal.tx,
-                    &(member, product.clone(), lot.clone(), (right.lot.clone(), root)),
+                    &(member, product.clone(), lot.clone(), (right.lot.clone(), source)),
                     &until_ms,
                 )?;
                 let live = journal.live_entries(&Batch::find(&journal.index, &product, &lot)?)?;
@@ -97,7 +97,7 @@ impl WrongBatch<'_> {
                     entries.extend((is_dated_back || entry.time_ms <= until_ms).then_some(entry));
                 }
             } else if lot == wrong.lot && other != right.lot {
-                MIXES.insert(journal.tx, &(member, product, right.lot.clone(), (other, receipt)), &until_ms)?;
+                MIXES.insert(journal.tx, &(member, product, right.lot.clone(), (other, source)), &until_ms)?;
             }
         }
         Ok(entries)

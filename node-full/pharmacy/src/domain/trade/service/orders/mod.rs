@@ -5,9 +5,11 @@
 
 mod compare;
 pub mod credit_notes;
+pub(crate) mod disputes;
 mod document;
 pub mod exchange;
 mod expected;
+mod flows;
 pub mod index;
 pub mod invoices;
 pub mod movement;

@@ -6,7 +6,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 
 /** Warns about moved goods that may be recalled or falsified, until the user closes it. */
-export function UnidentifiedNotice(): ReactNode {
+export function MovementWarnings(): ReactNode {
   const t = useMessages(MESSAGES);
   const close = useMessages(COMMON)("close");
   const [shown, setShown] = useState<Doubt[]>([]);

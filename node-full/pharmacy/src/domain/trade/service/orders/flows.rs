@@ -1,0 +1,58 @@
+//! Sums what the parties of an order have shipped, received and returned, by batch.
+
+use super::{index::Orders, tally::Tally};
+use medproof_core::identity::{PackId, ProductCode};
+use medproof_platform::api::{names::product_text, problem::Problem};
+use std::collections::BTreeMap;
+
+/// Both parties' packs of one batch.
+#[derive(Default)]
+pub(super) struct Flows {
+    pub(super) lot: String,
+    pub(super) shipped: u64,
+    pub(super) received: u64,
+    pub(super) returned: u64,
+    pub(super) taken_back: u64,
+}
+
+impl Flows {
+    /// Returns the shipped packs that have neither arrived nor been refused at the door.
+    pub(super) const fn lacking(&self) -> u64 {
+        self.shipped.saturating_sub(self.received + self.taken_back.saturating_sub(self.returned))
+    }
+}
+
+/// The flows by ordered product, batch number in upper case, and whether the ledger has them.
+pub(super) type FlowsByBatch = BTreeMap<(ProductCode, String, bool), Flows>;
+
+/// Adds up the statements and the packs of an order.
+pub(super) fn sum_flows(orders: &Orders, tally: &Tally) -> Result<FlowsByBatch, Problem> {
+    fn line<'a>(all: &'a mut FlowsByBatch, product: ProductCode, lot: &str, has_serials: bool) -> &'a mut Flows {
+        let new = || Flows { lot: lot.to_owned(), ..Flows::default() };
+        all.entry((product, lot.to_ascii_uppercase(), has_serials)).or_insert_with(new)
+    }
+    let mut all = FlowsByBatch::new();
+    for it in &tally.seller.batches {
+        let flows = line(&mut all, tally.seller.as_ordered(&it.product)?, &it.lot, false);
+        flows.shipped += u64::from(it.sent);
+        flows.taken_back += u64::from(it.received);
+    }
+    for it in &tally.buyer.batches {
+        let flows = line(&mut all, tally.buyer.as_ordered(&it.product)?, &it.lot, false);
+        flows.returned += u64::from(it.sent);
+        flows.received += u64::from(it.received);
+    }
+    let mut count = |pack: &PackId, has_serials, add: &dyn Fn(&mut Flows)| -> Result<(), Problem> {
+        if let Some(leaf) = orders.index().lot_of(pack)? {
+            let product = tally.buyer.as_ordered(&product_text(&pack.product))?;
+            add(line(&mut all, product, leaf.lot.as_str(), has_serials));
+        }
+        Ok(())
+    };
+    tally.recorded_packs().try_for_each(|pack| count(&pack, false, &|it| it.received += 1))?;
+    for (pack, is_return) in &tally.removed {
+        count(pack, false, &|it| if *is_return { it.returned += 1 } else { it.received -= 1 })?;
+    }
+    tally.returning.iter().try_for_each(|pack| count(pack, true, &|it| it.returned += 1))?;
+    Ok(all)
+}
