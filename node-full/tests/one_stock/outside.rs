@@ -7,13 +7,13 @@ use super::{
 use crate::{stock_balance::fields, test_node::TestNode};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
-const CASE: &str = "(00)095040000000000011";
+pub(super) const CASE: &str = "(00)095040000000000011";
 const SHIP: &str = "/v1/packs/ship-outside?customer=Example";
 
 /// Registers four packs, the last two of them in a case, and returns their codes.
-async fn make(maker: Staff<'_>) -> Vec<String> {
+pub(super) async fn make(maker: Staff<'_>) -> Vec<String> {
     let mut medicine = tablets("Examplol");
     medicine["product"] = gtin(1).into();
     medicine["name_zh"] = "示例片".into();
@@ -31,7 +31,7 @@ fn delivery(code: &str) -> Value {
     json!({ "supplier": "Example", "lines": [{ "code": code }] })
 }
 
-async fn recall(node: &TestNode) {
+pub(super) async fn recall(node: &TestNode) {
     Staff::of(node, REGULATOR)
         .post("/v1/recalls", json!({ "product": gtin(1), "lot": "A1", "measure": "recall" }))
         .await;
@@ -75,12 +75,7 @@ async fn a_second_receipt_alerts_both_receivers() {
         assert_eq!(second.alerts("rules.holder.other").await.len(), 1);
         let reports = tokio::spawn(Arc::clone(&node.app.services).run_suspect_reports());
         for member in [first, maker, Staff::of(&node, PHARMACY), Staff::of(&node, REGULATOR)] {
-            let alerted = async {
-                while member.alerts("node.suspect.pack").await.is_empty() {
-                    tokio::time::sleep(Duration::from_millis(100)).await;
-                }
-            };
-            tokio::time::timeout(Duration::from_secs(120), alerted).await.unwrap();
+            member.suspicion().await;
         }
         reports.abort();
         let holder = Staff::of(&node, PHARMACY);

@@ -2,8 +2,7 @@
 
 use crate::domain::pack_history::has_loose_returns;
 use medproof_basics::{
-    alert::{Alert, AlertOutcomeKind},
-    db::{Readable, Table, Transaction},
+    db::{Table, Transaction},
     error::Result,
 };
 use medproof_core::{
@@ -83,22 +82,6 @@ pub(crate) fn is_suspect(index: &LedgerIndex<'_>, member: MemberId, pack: &PackI
     Ok(leaf.is_taken_back() || leaf.is_returned_outside() || is_usable)
 }
 
-/// Notes that an alert has a report about a pack: another member's, or the member's own about a copy.
-pub(crate) fn note_report(tx: &Transaction<'_>, member: MemberId, pack: &PackId, alert: &str) -> Result {
-    REPORTED.insert(tx, &(member, pack.clone(), alert.to_owned()), &())
-}
-
-/// Returns true if such an alert is still open.
-pub(crate) fn is_reported(rows: &impl Readable, member: MemberId, pack: &PackId) -> Result<bool> {
-    for key in REPORTED.under(rows, &(member, pack.clone())).keys() {
-        let is_open = |it: Alert| it.outcome.is_none_or(|outcome| outcome.what == AlertOutcomeKind::UnderInvestigation);
-        if Alert::load(rows, &key?.2)?.is_some_and(is_open) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
-}
-
 /// Folds the serial, which staff may have typed from a letter.
 fn suspect_key(pack: &PackId) -> PackId {
     let serial = Serial::new(&serial_key(&pack.serial)).unwrap_or_else(|_| pack.serial.clone());
@@ -108,5 +91,3 @@ fn suspect_key(pack: &PackId) -> PackId {
 const BATCHES: Table<(MemberId, PackId), Lot> = Table::new("box-batch");
 /// The log size at which each alert blocked a box.
 const SUSPECTS: Table<(MemberId, PackId, String), u64> = Table::new("box-suspect");
-/// The reported packs, with the IDs of their alerts.
-const REPORTED: Table<(MemberId, PackId, String), ()> = Table::new("box-reported");

@@ -11,6 +11,7 @@ pub(crate) mod matching;
 pub(crate) mod mixed;
 pub mod notices;
 pub(crate) mod publication;
+pub(crate) mod reported_serials;
 pub mod restricted;
 pub mod safety_list;
 pub(crate) mod spoiled;

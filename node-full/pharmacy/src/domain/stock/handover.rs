@@ -4,7 +4,7 @@
 
 use super::counted::types::JournalEntry;
 use crate::domain::{
-    restrictions::{boxes, letters::unidentified, notices},
+    restrictions::{boxes, letters::unidentified, notices, reported_serials},
     scanned,
 };
 use medproof_core::identity::{Lot, MemberId, ProductCode};
@@ -20,10 +20,11 @@ pub fn scan_warnings<'a>(node: &Node, member: MemberId, scans: impl IntoIterator
     warnings(node, member, |index, found| {
         let mut batches = BTreeSet::new();
         for scan in scans {
-            match scanned::confirmed_subject(index, scan)? {
+            let item = scanned::confirmed_subject(index, scan)?;
+            found.extend(reported_serials::is_reported(index, member, &item)?.then_some(Warning::SuspectPack));
+            match item {
                 ItemReference::Pack(pack) => {
                     let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
-                    found.extend(boxes::is_reported(index.view(), member, &pack)?.then_some(Warning::SuspectPack));
                     batches.extend(boxes::batch(index, member, &pack)?.map(|lot| (pack.product, lot)));
                 }
                 ItemReference::Unit(sscc) => {

@@ -6,9 +6,10 @@
 //! ```
 //!
 //! A member that sends too many reports fills only its own queue. No report is dropped: closing an alert admits the next.
+//! A member that gets a reported pack later is alerted then.
 
 use super::suspect_pack;
-use crate::domain::{restrictions::boxes, scanned::item_name, suspects::types::SuspectReason};
+use crate::domain::{restrictions::reported_serials, scanned::item_name, suspects::types::SuspectReason};
 use clap::ValueEnum;
 use medproof_basics::{
     alert::{Alert, storage as alert},
@@ -17,16 +18,22 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
+    event::Event,
     identity::{MemberId, PackId},
     leaf::Leaf,
     log::LeafIndex,
 };
-use medproof_ledger::{genesis_file::Role, index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_ledger::{
+    genesis_file::Role,
+    index::LedgerIndex,
+    items::{self, ItemReference},
+    node::Node,
+};
 use medproof_platform::{
     history, projection,
     projection::{Cursor, Projection, events_of},
 };
-use medproof_rules::body::{Act, EventBody, Suspicion, number};
+use medproof_rules::body::{Act, EventBody, Suspicion, SuspicionReason, number};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -55,10 +62,10 @@ fn inherit(node: &Node, member: MemberId) -> Result {
     }
     let filter = alert::AlertFilter { member, cause: Some(CAUSE), only_open: false, before: None };
     let alerts = alert::newest(&view, filter, usize::MAX)?;
-    let seen: BTreeSet<_> = alerts.iter().filter_map(|it| it.details.get("index")?.as_u64()).collect();
+    let seen: BTreeSet<_> = alerts.iter().filter_map(reported_serials::report_of).collect();
     let end = IncomingReports(node).cursor().get(&view)?.unwrap_or(0);
     let mut earlier = events_of(&index, &[number::SUSPICION], 0, usize::MAX)?;
-    earlier.retain(|position| *position < end && !seen.contains(position));
+    earlier.retain(|position| *position < end && !seen.contains(&LeafIndex(*position)));
     node.db().write(QUEUE.name(), |tx| {
         for position in earlier.into_iter().map(LeafIndex) {
             let (reporter, report) = read(&index, position)?;
@@ -93,13 +100,25 @@ impl Projection for IncomingReports<'_> {
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        events_of(index, &[number::SUSPICION], first, limit)
+        let oldest = index.of_kinds_since(&[number::SUSPICION], LeafIndex(0), 1)?.into_iter().next();
+        let Some(oldest) = oldest else { return Ok(Vec::new()) };
+        events_of(
+            index,
+            &[number::SUSPICION, number::RECEIVE, number::PACK_RECORD, number::RETURN],
+            first.max(oldest.0),
+            limit,
+        )
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        let event = history::event_at(index, LeafIndex(position))?;
+        if event.head().kind != number::SUSPICION {
+            return self.queue_for_receiver(tx, index, (&event, LeafIndex(position)));
+        }
         let (reporter, report) = read(index, LeafIndex(position))?;
         let mut concerned_members = BTreeSet::new();
         for pack in &report.packs.0 {
+            reported_serials::note_report(tx, pack, LeafIndex(position), reporter)?;
             concerned_members.extend(concerned(index, pack)?);
         }
         for member in self.0.author().members() {
@@ -112,19 +131,70 @@ impl Projection for IncomingReports<'_> {
     }
 }
 
+impl IncomingReports<'_> {
+    /// Queues the earlier reports on the packs that an event has brought to a member of this node.
+    fn queue_for_receiver(
+        &self,
+        tx: &Transaction<'_>,
+        index: &LedgerIndex<'_>,
+        (event, position): (&Event, LeafIndex),
+    ) -> Result {
+        let act = history::act_of(event)?;
+        // Opened and quarantined goods come back without a receipt.
+        let member = if let Act::Return(fields) = &act { fields.consignee } else { event.head().member };
+        if !self.0.author().members().contains(&member) {
+            return Ok(());
+        }
+        let packs = match &act {
+            Act::PackRecord(fields) => Vec::from_iter(
+                fields.serials.iter().cloned().map(|serial| PackId { product: fields.product.clone(), serial }),
+            ),
+            _ => history::packs_at(index, items::affected_by(&act), position)?,
+        };
+        for pack in &packs {
+            for (report, reporter) in reported_serials::unseen(tx, index, member, pack)? {
+                QUEUE.insert(tx, &((member, reporter), report), &())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Follows the packs of the reports that an earlier release has read.
+pub(super) fn migrate(node: &Node) -> Result {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    for position in events_of(&index, &[number::SUSPICION], 0, usize::MAX)?.into_iter().map(LeafIndex) {
+        let (reporter, report) = read(&index, position)?;
+        node.db().write(QUEUE.name(), |tx| {
+            report.packs.0.iter().try_for_each(|pack| reported_serials::note_report(tx, pack, position, reporter))
+        })?;
+    }
+    for member in node.author().members() {
+        let filter = alert::AlertFilter { member, cause: Some(CAUSE), only_open: false, before: None };
+        for found in alert::newest(&view, filter, usize::MAX)? {
+            let Some(position) = reported_serials::report_of(&found) else { continue };
+            let packs = listed_packs(&index, member, read(&index, position)?.1)?;
+            node.db().write(alert::SCOPE, |tx| {
+                packs.iter().try_for_each(|pack| reported_serials::note_alert(tx, member, pack, &found.id))
+            })?;
+        }
+    }
+    Ok(())
+}
+
 /// Raises alerts for the oldest reports of a queue, until it has [`MAX_OPEN`] open ones.
 fn admit(node: &Node, tx: &Transaction<'_>, queue: QueueId) -> Result {
     let view = node.view();
+    let index = LedgerIndex::new(&view);
     let room = MAX_OPEN - OPEN.under(tx, &queue).limit(MAX_OPEN).total()?;
     for key in QUEUE.under(tx, &queue).limit(room).keys().collect::<Result<Vec<_>>>()? {
-        let alert = alert(node, &LedgerIndex::new(&view), queue.0, key.1)?;
+        let (reporter, report) = read(&index, key.1)?;
+        let (reason, packs) = (report.reason, listed_packs(&index, queue.0, report)?);
+        let alert = alert(node, &index, (reporter, key.1), reason, &packs)?.for_member(queue.0);
         alert.save(tx)?;
-        for pack in read(&LedgerIndex::new(&view), key.1)?.1.packs.0 {
-            if holder(&LedgerIndex::new(&view), &pack)? == Some(queue.0) {
-                boxes::note_report(tx, queue.0, &pack, &alert.id)?;
-            }
-        }
-        if is_regulator(&LedgerIndex::new(&view), queue.0)? {
+        packs.iter().try_for_each(|pack| reported_serials::note_alert(tx, queue.0, pack, &alert.id))?;
+        if is_regulator(&index, queue.0)? {
             CONTENTS_DUE.insert(tx, &(key.1, alert.id.clone()), &queue.0)?;
         }
         OPEN.insert(tx, &(queue, alert.id), &())?;
@@ -133,22 +203,29 @@ fn admit(node: &Node, tx: &Transaction<'_>, queue: QueueId) -> Result {
     Ok(())
 }
 
-/// Builds the alert for one report. An issuer's or holder's alert lists only its own packs.
-fn alert(node: &Node, index: &LedgerIndex<'_>, recipient: MemberId, position: LeafIndex) -> Result<Alert> {
-    let (reporter, report) = read(index, position)?;
+/// Selects the packs of a report that concern a recipient. An issuer or holder sees only its own.
+fn listed_packs(index: &LedgerIndex<'_>, recipient: MemberId, report: Suspicion) -> Result<Vec<PackId>> {
     let (sees_all, mut packs) = (is_regulator(index, recipient)?, Vec::new());
     for pack in &report.packs.0 {
         if sees_all || concerned(index, pack)?.contains(&recipient) {
             packs.push(pack.clone());
         }
     }
-    if packs.is_empty() {
-        // The recipient passed the packs on while the report was waiting.
-        packs = report.packs.0;
-    }
+    // The recipient may have passed the packs on while the report was waiting.
+    Ok(if packs.is_empty() { report.packs.0 } else { packs })
+}
+
+/// Builds the alert for one report.
+fn alert(
+    node: &Node,
+    index: &LedgerIndex<'_>,
+    (reporter, position): (MemberId, LeafIndex),
+    reported: SuspicionReason,
+    packs: &[PackId],
+) -> Result<Alert> {
     let count = packs.len();
-    packs.truncate(MAX_LISTED);
-    let reason = SuspectReason::value_variants().iter().find(|reason| **reason as u8 == report.reason as u8);
+    let packs = Vec::from_iter(packs.iter().take(MAX_LISTED).cloned());
+    let reason = SuspectReason::value_variants().iter().find(|reason| **reason as u8 == reported as u8);
     let reason = reason.copied().unwrap_or(SuspectReason::Other);
     let mut suspects = Vec::new();
     for pack in &packs {
@@ -159,7 +236,7 @@ fn alert(node: &Node, index: &LedgerIndex<'_>, recipient: MemberId, position: Le
     let items: Vec<_> = packs.into_iter().map(|pack| item_name(&ItemReference::Pack(pack))).collect();
     let details =
         json!({ "reporter": reporter.0, "index": position.0, "count": count, "items": items, "suspects": suspects });
-    Ok(Alert::new(CAUSE, Code::NodeSuspectPack.as_str(), node.clock().now(), details)?.for_member(recipient))
+    Alert::new(CAUSE, Code::NodeSuspectPack.as_str(), node.clock().now(), details)
 }
 
 pub(crate) fn read(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<(MemberId, Suspicion)> {

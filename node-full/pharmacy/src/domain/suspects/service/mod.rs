@@ -185,8 +185,9 @@ pub(crate) fn note_outcome(node: &Node, tx: &Transaction<'_>, member: MemberId, 
     incoming::close(tx, alert)
 }
 
-/// Blocks the boxes of the suspicions that were confirmed under an earlier release.
+/// Blocks the boxes of the suspicions that were confirmed under an earlier release, and follows the reported ones.
 pub fn migrate(node: &Node) -> Result {
+    node.db().backfill("box-report", || incoming::migrate(node))?;
     node.db().backfill("box-suspect", || {
         for member in node.author().members() {
             let filter = alert::AlertFilter { member, cause: None, only_open: false, before: None };

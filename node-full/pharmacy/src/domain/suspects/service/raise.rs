@@ -1,7 +1,7 @@
 //! Stores alerts about packs, at most one open alert for each pack and problem.
 
 use super::{detect::Finding, follow_up::Step, suspect_pack};
-use crate::domain::{restrictions::boxes, scanned::item_view, suspects::types::NewSuspicion};
+use crate::domain::{restrictions::reported_serials, scanned::item_view, suspects::types::NewSuspicion};
 use medproof_basics::{
     alert::{Alert, AlertOutcomeKind, storage as alert},
     code::Code,
@@ -113,7 +113,7 @@ fn raise_one(tx: &Transaction<'_>, member: MemberId, now: UnixMillis, mut incide
         NEWEST.insert(tx, &key, &alert.id)?;
         alert
     };
-    proven.iter().try_for_each(|pack| boxes::note_report(tx, member, pack, &alert.id))?;
+    proven.iter().try_for_each(|pack| reported_serials::note_alert(tx, member, pack, &alert.id))?;
     quarantined.map_or(Ok(()), |pack| Step::quarantine(member, &pack).queue(tx, &alert.id))?;
     Ok(alert)
 }

@@ -12,7 +12,7 @@ use crate::{
     domain::{
         medicines::service::MAX_TEXT_BYTES,
         restrictions::{
-            boxes,
+            reported_serials,
             usability::{Purpose, Usability},
         },
         stock::counted::{
@@ -103,11 +103,7 @@ impl Plan {
             member,
             delivery,
             source,
-            is_counted: false,
-            is_returned: false,
-            is_blocked: false,
-            is_from_outside: false,
-            suspicion: None,
+            current: LineFacts::default(),
             plan: Self::default(),
             given: Given::default(),
             spellings: LotSpellings::default(),
@@ -187,16 +183,7 @@ pub(super) struct Planner<'a> {
     pub(super) member: MemberId,
     pub(super) delivery: &'a NewDelivery,
     source: Source,
-    /// Whether the current line has no serial.
-    is_counted: bool,
-    /// Whether a customer has sent the current line back.
-    pub(super) is_returned: bool,
-    /// Whether the current line is received despite a restriction.
-    is_blocked: bool,
-    /// Whether the current line is a member's pack that has been outside the network.
-    is_from_outside: bool,
-    /// The warning, if the current line's serial has been reported.
-    suspicion: Option<Warning>,
+    pub(super) current: LineFacts,
     pub(super) plan: Plan,
     pub(super) given: Given,
     pub(super) spellings: LotSpellings,
@@ -205,6 +192,21 @@ pub(super) struct Planner<'a> {
     pub(super) recalls: RecallCache,
     /// The batches that passed [`Self::require_receivable`].
     receivable: HashSet<(ProductCode, Lot)>,
+}
+
+/// The findings about the line that is being planned.
+#[derive(Clone, Copy, Default)]
+pub(super) struct LineFacts {
+    /// Whether it has no serial.
+    is_counted: bool,
+    /// Whether a customer has sent it back.
+    pub(super) is_returned: bool,
+    /// Whether it is received despite a restriction.
+    is_blocked: bool,
+    /// Whether it is a member's pack that has been outside the network.
+    is_from_outside: bool,
+    /// Whether one of its serials has been reported.
+    is_suspect: bool,
 }
 
 impl Planner<'_> {
@@ -225,6 +227,7 @@ impl Planner<'_> {
         let path = self.index.paths().unit(unit);
         let holder = self.index.unit_whereabouts(&path, &leaf)?.member;
         let action = self.arrival(&path, holder, (unit_stock_status(&leaf), leaf.state), RefusedObjectKind::Unit)?;
+        self.current.is_suspect = reported_serials::is_reported(&self.index, self.member, &ItemReference::Unit(sscc))?;
         planned.contents = self.index.contents(unit)?;
         for (product, lot, _) in &planned.contents {
             self.require_receivable(product, lot)?;
@@ -248,7 +251,7 @@ impl Planner<'_> {
     /// Fails with a batch's restriction, unless the line is a return or counts goods that are on the shelf already. They
     /// stay blocked.
     pub(super) fn tolerate(&mut self, problem: Problem) -> Result<(), Problem> {
-        self.is_blocked = true;
+        self.current.is_blocked = true;
         let is_tolerated = match problem.known() {
             Some(Code::Rule(Rule::Expired)) => matches!(self.source, Source::Opening | Source::Late),
             Some(Code::Rule(Rule::State(..)) | Code::NodeNoticeRecalled | Code::NodeStockSimilarLot) => {
@@ -256,7 +259,7 @@ impl Planner<'_> {
             }
             _ => false,
         };
-        if (self.is_counted && is_tolerated) || (self.is_returned && !problem.is_server_error()) {
+        if (self.current.is_counted && is_tolerated) || (self.current.is_returned && !problem.is_server_error()) {
             Ok(())
         } else {
             Err(problem)
@@ -268,11 +271,8 @@ impl Planner<'_> {
     }
 
     fn line(&mut self, line: &DeliveryLine, parsed: Result<ParsedLine, Problem>) -> PlannedLine {
-        self.is_counted = matches!(&parsed, Ok(ParsedLine::Goods(goods)) if goods.serial.is_none());
-        self.is_returned = false;
-        self.is_blocked = false;
-        self.is_from_outside = false;
-        self.suspicion = None;
+        let is_counted = matches!(&parsed, Ok(ParsedLine::Goods(goods)) if goods.serial.is_none());
+        self.current = LineFacts { is_counted, ..LineFacts::default() };
         let mut planned = PlannedLine {
             goods: None,
             medicine: None,
@@ -296,18 +296,26 @@ impl Planner<'_> {
                 ParsedLine::Goods(goods) => self.goods(goods, line, &mut planned),
             }
         });
-        if planned.outcome.is_ok() && (self.is_returned || self.is_from_outside) && self.is_blocked {
-            planned.site = location::store(self.node);
-            planned.warning = Some(Warning::BlockedReturn);
-        } else if planned.outcome.is_ok() && self.suspicion.is_some() {
-            planned.warning = self.suspicion;
-        } else if planned.outcome.is_ok() && self.is_reported(&planned) {
-            planned.warning =
-                planned.warning.filter(|it| *it == Warning::PossiblyRecalled).or(Some(Warning::RecallReported));
-        } else if planned.outcome.is_ok() && self.is_from_outside {
-            planned.warning = planned.warning.or(Some(Warning::CustodyGap));
+        if planned.outcome.is_ok() {
+            self.choose_warning(&mut planned);
         }
         planned
+    }
+
+    /// Gives an accepted line its most serious warning. Blocked goods go to the store.
+    fn choose_warning(&mut self, planned: &mut PlannedLine) {
+        let LineFacts { is_returned, is_blocked, is_from_outside, is_suspect, .. } = self.current;
+        if is_blocked && (is_returned || is_from_outside) {
+            planned.site = location::store(self.node);
+            planned.warning = Some(Warning::BlockedReturn);
+        } else if is_suspect {
+            planned.warning = Some(Warning::SuspectPack);
+        } else if self.is_reported(planned) {
+            planned.warning =
+                planned.warning.filter(|it| *it == Warning::PossiblyRecalled).or(Some(Warning::RecallReported));
+        } else if is_from_outside {
+            planned.warning = planned.warning.or(Some(Warning::CustodyGap));
+        }
     }
 
     fn goods(
@@ -400,7 +408,8 @@ impl Planner<'_> {
     fn registered_pack(&mut self, pack: PackId, goods: &mut Goods) -> Result<Option<ReceiptAction>, Problem> {
         let path = self.index.paths().pack(&pack);
         self.given.require_first(ItemReference::Pack(pack.clone()))?;
-        self.suspicion = boxes::is_reported(self.index.view(), self.member, &pack)?.then_some(Warning::SuspectPack);
+        self.current.is_suspect =
+            reported_serials::is_reported(&self.index, self.member, &ItemReference::Pack(pack.clone()))?;
         let leaf = match self.index.leaf(&path)? {
             Some(Leaf::Pack(leaf)) if !leaf.is_taken_back() => leaf,
             Some(Leaf::Pack(_)) | None => return Ok(None),
@@ -424,9 +433,9 @@ impl Planner<'_> {
         }
         let PackStanding { holder, status, .. } = self.index.pack_standing(&path, &leaf)?;
         if holder == OUTSIDE && status == StockStatus::InTransit {
-            self.is_from_outside = true;
-            self.is_returned = returns::has_sent(&self.index, self.member, &pack, LeafIndex(u64::MAX))?;
-            self.is_blocked = returns::is_faulty(&self.index, &path)?;
+            self.current.is_from_outside = true;
+            self.current.is_returned = returns::has_sent(&self.index, self.member, &pack, LeafIndex(u64::MAX))?;
+            self.current.is_blocked = returns::is_faulty(&self.index, &path)?;
             return Ok(Some(ReceiptAction::Receive));
         }
         let action = self.arrival(&path, holder, (pack_stock_status(&leaf), leaf.state), RefusedObjectKind::Pack);
@@ -437,7 +446,7 @@ impl Planner<'_> {
         }
         // A delivery is planned again after its receipt, and a pack that has come back must still pass then.
         if let Some(at) = from_outside.filter(|_| status == StockStatus::Held) {
-            self.is_returned |= returns::has_sent(&self.index, self.member, &pack, at)?;
+            self.current.is_returned |= returns::has_sent(&self.index, self.member, &pack, at)?;
         }
         action.map(Some)
     }
@@ -466,8 +475,8 @@ impl Planner<'_> {
             }
             above = self.index.packed_in(&path)?;
         }
-        self.is_returned = history::is_returned(&self.index, path, LeafIndex(u64::MAX))?;
-        self.is_blocked = status == StockStatus::InTransit && returns::is_faulty(&self.index, path)?;
+        self.current.is_returned = history::is_returned(&self.index, path, LeafIndex(u64::MAX))?;
+        self.current.is_blocked = status == StockStatus::InTransit && returns::is_faulty(&self.index, path)?;
         Ok(if status == StockStatus::InTransit { ReceiptAction::Receive } else { ReceiptAction::InStock })
     }
 

@@ -43,7 +43,7 @@ impl Planner<'_> {
         }
         if let Some(found) = self.recalls.serials.get(&pack.product).and_then(|serials| serials.find(&pack.serial)) {
             let problem = found.problem();
-            if !self.is_returned {
+            if !self.current.is_returned {
                 return Err(problem);
             }
             self.tolerate(problem)?;
