@@ -7,7 +7,7 @@ import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { formatTime } from "../../i18n/format.js";
 import { defineMessages, useMessages } from "../../i18n/messages.js";
-import { isAffected, summarise } from "./counts.js";
+import { countOutside, isAffected, summarise } from "./counts.js";
 
 interface Props {
   progress: Schema<"RecallProgress">;
@@ -31,7 +31,7 @@ export function ClosingNotice({ progress: { holders, closed_ms: closed } }: Prop
   const t = useMessages(MESSAGES);
   const user = useUser();
   const time = closed ?? holders.find(({ member }) => member === user.member)?.completed_ms;
-  const outside = holders.reduce((sum, { packs }) => sum + (packs.outside ?? 0), 0);
+  const outside = countOutside(holders);
   return (
     <>
       {time && <Alert type="info" showIcon title={t(closed ? "closed" : "completed", { time: formatTime(time) })} />}

@@ -27,6 +27,8 @@ export interface Summary {
   unconfirmed: number;
   /** Members whose node has not answered. They may have stock that no figure includes. */
   silent: number;
+  /** Packs that have left the network, where nobody reports on them. */
+  outside: number;
   /** All packs to account for. */
   total: number;
   /** Packs dispensed by holders that do not report their patients to this node. */
@@ -46,6 +48,10 @@ export function addCounts(holders: readonly Schema<"HolderProgress">[]): Counts 
   return Object.fromEntries(STAGES.map((stage) => [stage, total(stage)])) as Counts;
 }
 
+/** Counts the packs that the holders have sent out of the network. */
+export const countOutside = (holders: readonly Schema<"HolderProgress">[]): number =>
+  sum(holders.map(({ packs, without_serials: counted }) => (packs.outside ?? 0) + (counted?.outside ?? 0)));
+
 /** Summarises some holders. A returned pack also counts at its recipient, so returns count as collected only for a single holder. */
 export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary {
   const counts = addCounts(holders);
@@ -62,6 +68,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
   const missing = sum(collections.map((part) => part.missing));
   const handled = sum(collections.map((part) => part.collected));
   const collected = handled - (new Set(holders.map(({ member }) => member)).size > 1 ? counts.returned : 0);
+  const outside = countOutside(holders);
   const unconfirmed = sum(holders.map(({ collection, packs }) => (collection ? 0 : packs.quarantined)));
   return {
     counts,
@@ -71,7 +78,8 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     missing,
     unconfirmed,
     silent: new Set(holders.filter(({ collection }) => !collection).map(({ member }) => member)).size,
-    total: open + collected + missing + unconfirmed,
+    outside,
+    total: open + collected + missing + unconfirmed + outside,
     unreported: addCounts(holders.filter((holder) => !holder.patients)).dispensed,
     patients: reports.length > 0 ? patients : undefined,
     unreached: patients.affected - patients.reached,
@@ -89,8 +97,8 @@ export const summariseOwn = ({ holders }: Pick<Schema<"RecallProgress">, "holder
   summarise(holders.filter((holder) => holder.member === member));
 
 /** Returns true if any of the counts is not zero. */
-export const isAffected = ({ counts, patients }: Summary): boolean =>
-  STAGES.some((stage) => counts[stage] > 0) || Boolean(patients?.affected);
+export const isAffected = ({ counts, outside, patients }: Summary): boolean =>
+  STAGES.some((stage) => counts[stage] > 0) || outside > 0 || Boolean(patients?.affected);
 
 /** Returns true if somebody may have got the goods who is not among the counted patients. */
 export const hasUnlisted = ({ patients, unreported, silent }: Summary): boolean =>

@@ -1,6 +1,6 @@
 //! Tells the recalled packs that are only blocked from those that staff have collected, and from the missing ones.
 
-use super::journeys::Journeys;
+use super::{figures::Scope, journeys::Journeys};
 use crate::{
     domain::{
         restrictions::{
@@ -9,10 +9,7 @@ use crate::{
             types::HoldReason,
         },
         stock::{
-            counted::{
-                service::{batch::Batch, totals::totals},
-                types::EntryKind,
-            },
+            counted::service::batch::Batch,
             inventory::service::{
                 book::StockBook,
                 holds::{EffectiveState, missing_mark},
@@ -23,26 +20,26 @@ use crate::{
 };
 use medproof_basics::error::NodeError;
 use medproof_core::{
-    identity::{Lot, MemberId, PackId, ProductCode},
+    identity::{MemberId, PackId},
     leaf::{Leaf, State},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::ItemId;
 
-/// Counts a member's packs of these batches. Its counted stock is left out unless `with_counted`.
+/// Counts a member's packs of these batches. Its counted stock is left out unless its figures are given.
 pub(super) fn of_member(
     node: &Node,
     member: MemberId,
-    batches: &[(ProductCode, Vec<Lot>)],
+    scope: &Scope,
     packs: RecallCounts,
-    with_counted: bool,
+    counted: Option<RecallCounts>,
 ) -> Result<Collection, Problem> {
     let book = StockBook::open(node, member)?;
     let index = book.index();
     let mut journeys = Journeys::new(&index);
     let mut counts = Collection { collected: packs.returned + packs.destroyed, ..Collection::default() };
-    for (product, lots) in batches {
+    for (product, lots) in &scope.batches {
         index.each_pack(product, lots, |path, leaf| {
             let standing = index.pack_standing(path, leaf)?;
             if !is_in_stock(&index, member, path, leaf)? {
@@ -64,8 +61,11 @@ pub(super) fn of_member(
             Ok(())
         })?;
     }
-    if with_counted {
-        add_counted(&index, member, batches, &mut counts)?;
+    if let Some(counted) = counted {
+        counts.collected += counted.returned + counted.destroyed;
+        counts.uncollected += counted.in_transit;
+        counts.missing += counted.other;
+        add_counted(&index, member, scope, &mut counts)?;
     }
     Ok(counts)
 }
@@ -87,14 +87,10 @@ fn is_set_aside(book: &StockBook, member: MemberId, pack: &PackId) -> Result<boo
 fn add_counted(
     index: &LedgerIndex<'_>,
     member: MemberId,
-    batches: &[(ProductCode, Vec<Lot>)],
+    scope: &Scope,
     counts: &mut Collection,
 ) -> Result<(), Problem> {
-    let sums = totals(index.view(), member, batches)?;
-    let removed = |kind| u64::try_from(-sums.get(&kind).copied().unwrap_or(0)).unwrap_or(0);
-    counts.collected += removed(EntryKind::SupplierReturn) + removed(EntryKind::WriteOff);
-    counts.missing += removed(EntryKind::Adjustment);
-    for (product, lot) in batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot))) {
+    for (product, lot) in scope.lots() {
         let batch = Batch::find(index, product, lot)?;
         for site in batch.sites(index.view(), member)? {
             let stock = batch.stock(index.view(), index, member, site)?;

@@ -5,6 +5,7 @@ use super::{
     journeys::{Journey, Journeys},
     recipients::RecipientSearch,
     selection::Selection,
+    surplus,
 };
 use crate::{
     domain::{
@@ -69,6 +70,11 @@ impl Scope {
         Ok(Self { target: (product, lot), batches, issuers })
     }
 
+    /// Iterates over the lots, each with its code.
+    pub(super) fn lots(&self) -> impl Iterator<Item = (&ProductCode, &Lot)> {
+        self.batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot)))
+    }
+
     /// Counts each member's packs on the ledger.
     pub(super) fn packs(
         &self,
@@ -83,9 +89,12 @@ impl Scope {
     pub(super) fn holder(
         &self,
         (node, records): (&Node, &PatientRecordStore),
-        (member, packs): (MemberId, RecallCounts),
+        (member, mut packs): (MemberId, RecallCounts),
         with_counted: bool,
     ) -> std::result::Result<HolderProgress, Problem> {
+        if packs.returned > 0 {
+            packs.move_outside(surplus::recorded(node, member, self)?);
+        }
         let has_patients = node.roles(member).unwrap_or_default().iter().any(|role| CARE_PROVIDERS.contains(role));
         let mut holder = HolderProgress {
             member: member.0,
@@ -96,9 +105,7 @@ impl Scope {
             ..HolderProgress::default()
         };
         if holder.is_affected() {
-            let mut counts = collection::of_member(node, member, &self.batches, packs, with_counted)?;
-            counts.uncollected += holder.without_serials.map_or(0, |it| it.in_transit);
-            holder.collection = Some(counts);
+            holder.collection = Some(collection::of_member(node, member, self, packs, holder.without_serials)?);
         }
         Ok(holder)
     }
@@ -131,7 +138,7 @@ fn count_packs(
             return Ok(());
         }
         let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
-        let outside_by = journey.shipped_outside_by.filter(|_| standing.holder == OUTSIDE);
+        let outside_by = journey.left_network.map(|it| it.0).filter(|_| standing.holder == OUTSIDE);
         for member in journey.returned_by.iter().filter(|it| **it != standing.holder && Some(**it) != outside_by) {
             counts.entry(*member).or_default().returned += 1;
         }
@@ -150,6 +157,15 @@ fn count_packs(
 }
 
 impl RecallCounts {
+    /// Counts some of the returned packs as outside the network instead.
+    fn move_outside(&mut self, count: u64) {
+        let count = count.min(self.returned);
+        if count > 0 {
+            self.returned -= count;
+            *self.outside.get_or_insert(0) += count;
+        }
+    }
+
     /// Returns the figure under which its holder counts a pack.
     fn column(&mut self, standing: PackStanding, journey: &Journey) -> &mut u64 {
         match (standing.status, standing.state.known()) {
@@ -187,7 +203,7 @@ fn count_patients(
 fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> std::result::Result<RecallCounts, Problem> {
     let sums = totals(&node.view(), member, &scope.batches)?;
     let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
-    Ok(RecallCounts {
+    let mut counts = RecallCounts {
         on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),
         in_transit: shipments::between_parties(node, member, &scope.batches)?,
         returned: removed(&[EntryKind::SupplierReturn]).unwrap_or(0),
@@ -195,7 +211,11 @@ fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> std::r
         dispensed: removed(&[EntryKind::Dispense, EntryKind::Undo, EntryKind::PatientReturn]).unwrap_or(0),
         other: removed(&[EntryKind::Adjustment]).unwrap_or(0),
         ..RecallCounts::default()
-    })
+    };
+    if counts.returned > 0 {
+        counts.move_outside(surplus::counted(node, member, scope)?);
+    }
+    Ok(counts)
 }
 
 /// Maximum number of packs in one report.

@@ -18,9 +18,9 @@ pub(super) struct Journey {
     pub(super) returned_by: BTreeSet<MemberId>,
     /// True if its last event is a return to a supplier that is not a member.
     pub(super) is_returned_outside: bool,
-    /// The sender of its last journey, if that left the network. A return for a fault does not count, because the
-    /// supplier knows not to sell the pack.
-    pub(super) shipped_outside_by: Option<MemberId>,
+    /// The sender and the log index of its last journey, if that left the network. A return for a fault does not count,
+    /// because the supplier knows not to sell the pack.
+    pub(super) left_network: Option<(MemberId, LeafIndex)>,
     /// True if it was written off as lost. Its state then says "destroyed".
     pub(super) is_lost: bool,
 }
@@ -63,8 +63,9 @@ impl<'a> Journeys<'a> {
             last @ Some((_, number::RETURN_OUTSIDE)) if !is_faulty(self.index, path)? => last,
             _ => None,
         };
-        let shipped_outside_by = outside.map(|(position, kind)| self.index.sender(*kind, *position)).transpose()?;
-        Ok(Journey { returned_by, is_returned_outside, shipped_outside_by, is_lost })
+        let left_network =
+            outside.map(|(at, kind)| self.index.sender(*kind, *at).map(|sender| (sender, *at))).transpose()?;
+        Ok(Journey { returned_by, is_returned_outside, left_network, is_lost })
     }
 
     /// Collects the events of an item within `period`, and those of each unit while the item was inside it.

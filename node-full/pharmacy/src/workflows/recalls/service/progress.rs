@@ -121,7 +121,7 @@ fn require_no_gaps(holders: &[HolderProgress]) -> Result<(), Problem> {
     if holders.iter().filter_map(|it| it.patients).any(|it| it.reached < it.affected || it.is_incomplete()) {
         return Err(unconfirmed("invalid.recall-unreached"));
     }
-    match holders.iter().filter_map(|it| it.packs.outside).sum::<u64>() {
+    match holders.iter().filter_map(HolderProgress::outside).fold(0, u64::saturating_add) {
         0 => Ok(()),
         count => Err(unconfirmed("invalid.recall-outside").with("count", count)),
     }

@@ -121,6 +121,11 @@ pub struct PatientProgress {
 }
 
 impl HolderProgress {
+    /// Counts its packs outside the network, with and without serials, if there are any.
+    pub fn outside(&self) -> Option<u64> {
+        self.packs.outside.into_iter().chain(self.without_serials.and_then(|it| it.outside)).reduce(u64::saturating_add)
+    }
+
     /// Returns true if it has or had any of the goods, or a patient who may have got some.
     pub fn is_affected(&self) -> bool {
         [self.packs, self.without_serials.unwrap_or_default()] != [RecallCounts::default(); 2]
@@ -131,7 +136,7 @@ impl HolderProgress {
 impl RecallProgress {
     /// Counts the packs that the listed members have shipped out of the network, if there are any.
     pub fn outside(&self) -> Option<u64> {
-        self.holders.iter().filter_map(|it| it.packs.outside).reduce(u64::saturating_add)
+        self.holders.iter().filter_map(HolderProgress::outside).reduce(u64::saturating_add)
     }
 }
 

@@ -18,7 +18,7 @@ use crate::domain::{
         late::LateEntry,
     },
 };
-use medproof_basics::{code::Code, text::check_name};
+use medproof_basics::{code::Code, db::Table, text::check_name};
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
@@ -334,10 +334,15 @@ fn remove(
     late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     append_lines(journal, lines, |journal, batch, line| {
-        let units = leaving(journal.stock(batch, line.site)?, line, late)?;
+        let stock = journal.stock(batch, line.site)?;
+        let units = leaving(stock, line, late)?;
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
+        let was_held = line.hold.is_some() || (late.is_none() && stock.held >= stock.units);
+        if kind == EntryKind::SupplierReturn && was_held {
+            HELD_RETURNS.insert(journal.tx, &(journal.booking.member, number), &())?;
+        }
         journal.note_returned(&holds, number)
     })
 }
@@ -373,3 +378,6 @@ pub fn text(name: &str, text: Option<&str>) -> Result<Option<String>, Problem> {
 }
 
 const MAX_TEXT_CHARS: usize = 200;
+
+/// The entries that have returned goods from a hold, so that the supplier knows of a fault.
+pub(crate) const HELD_RETURNS: Table<(MemberId, u64), ()> = Table::new("stock-held-return");

@@ -43,7 +43,7 @@ pub use booking::{
     Adjustment, BookedLine, Delivery, Line, StockLine, adjust, check_receipt, receive, return_to_supplier,
     text as checked_text, transfer, write_off,
 };
-pub(crate) use booking::{Arrival, adjust_units, append_move, append_receipt};
+pub(crate) use booking::{Arrival, HELD_RETURNS, adjust_units, append_move, append_receipt};
 pub use journal::{Balance, balances, entries};
 pub use location::{location, ward, ward_warning};
 pub use verify::verify;

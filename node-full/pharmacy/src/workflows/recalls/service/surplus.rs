@@ -1,0 +1,108 @@
+//! Finds the counted and recorded goods that went back to a supplier outside the network before their recall.
+//!
+//! That supplier may have sold them again, so they are not collected. The ledger itself shows this for members' packs.
+
+use super::{figures::Scope, journeys::Journeys};
+use crate::{
+    domain::{
+        medicines::service::goods_events::{self, GoodsEvents},
+        restrictions::{letters::store, notices},
+        stock::counted::{
+            service::{
+                HELD_RETURNS,
+                corrections::{Correction, Moment},
+                journal, totals,
+            },
+            types::EntryKind,
+        },
+        trade::service::orders::receipts::Purchase,
+    },
+    workflows::goods_in::service::receipts::{BY_PACK, RECEIPTS},
+};
+use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_ledger::{index::LedgerIndex, node::Node, notices::RECALL_KINDS};
+use medproof_platform::{api::problem::Problem, history, projection::Projected};
+use medproof_rules::{ItemId, body::number};
+
+/// Counts a member's recorded packs.
+pub(super) fn recorded(node: &Node, member: MemberId, scope: &Scope) -> Result<u64, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut journeys = Journeys::new(&index);
+    let mut returns = Vec::new();
+    for (product, lots) in &scope.batches {
+        index.each_pack(product, lots, |path, leaf| {
+            if leaf.is_returned_outside()
+                && let Some((_, position)) = journeys.read(path)?.left_network.filter(|it| it.0 == member)
+                && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
+            {
+                returns.push((pack, history::block_time(&index, position)?.0));
+            }
+            Ok(())
+        })?;
+    }
+    let recalled_ms = recalled_ms(node, member, scope)?;
+    let mut count = 0;
+    for (pack, _) in returns.into_iter().filter(|(_, time_ms)| *time_ms < recalled_ms) {
+        let receipt = BY_PACK.get(&view, &(member, pack))?.map(|it| RECEIPTS.require(&view, &(member, it)));
+        let order = receipt.transpose()?.and_then(|it| it.receipt.order);
+        count += u64::from(!is_from_member(node, member, order.as_deref())?);
+    }
+    Ok(count)
+}
+
+/// Counts a member's packs without serials.
+pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<u64, Problem> {
+    let view = node.view();
+    let recalled_ms = recalled_ms(node, member, scope)?;
+    let mut change = 0;
+    for (product, lot) in scope.lots() {
+        for entry in totals::of_batch(&view, (member, product.clone(), lot.clone())) {
+            let entry = entry?;
+            if entry.kind != EntryKind::SupplierReturn || entry.sale().is_some() {
+                continue;
+            }
+            let original = journal::entry(&view, member, Correction::root(&view, member, entry.number)?)?;
+            if Moment::time_of(&view, member, &entry)? < recalled_ms
+                && !HELD_RETURNS.contains(&view, &(member, original.number))?
+                && !is_from_member(node, member, original.details.order.as_deref())?
+            {
+                change += entry.change;
+            }
+        }
+    }
+    Ok(u64::try_from(-change).unwrap_or(0))
+}
+
+/// Returns true if a member has shipped the order by count. It then reports the returned goods itself.
+fn is_from_member(node: &Node, member: MemberId, order: Option<&str>) -> Result<bool, Problem> {
+    let purchase = order.and_then(|order| Purchase::find(node, member, order).ok());
+    purchase.map_or(Ok(false), |it| it.is_shipped_by_count(None))
+}
+
+/// Returns the time of the member's letter or of the recall on the ledger, whichever came first, or else `u64::MAX`.
+fn recalled_ms(node: &Node, member: MemberId, scope: &Scope) -> Result<u64, Problem> {
+    let rows = Projected::read(node, &[&GoodsEvents])?;
+    let (product, lot) = (&scope.target.0, scope.target.1.as_ref());
+    let letter = notices::covering(&rows.index(), member, (product, lot))?;
+    let mut times =
+        Vec::from_iter(letter.map(|id| store::require(&rows, member, &id)).transpose()?.map(|it| it.time_ms));
+    for (product, known) in scope.lots() {
+        times.extend(ordered_ms(&rows, product, None)?);
+        times.extend(lot.map(|_| ordered_ms(&rows, product, Some(known))).transpose()?.flatten());
+    }
+    Ok(times.into_iter().min().unwrap_or(u64::MAX))
+}
+
+/// Returns the time of the first recall or withdrawal of a lot or product that has not been lifted.
+fn ordered_ms(rows: &Projected, product: &ProductCode, lot: Option<&Lot>) -> Result<Option<u64>, Problem> {
+    let mut first = None;
+    for at in goods_events::of_subject(rows, product, lot)?.into_iter().rev() {
+        match history::event_at(&rows.index(), at)?.head().kind {
+            number::LOT_LIFT | number::PRODUCT_LIFT => break,
+            kind if RECALL_KINDS.contains(&kind) => first = Some(at),
+            _ => {}
+        }
+    }
+    Ok(first.map(|at| history::block_time(&rows.index(), at)).transpose()?.map(|time| time.0))
+}

@@ -1,0 +1,75 @@
+//! Goods that went back to a supplier before their recall, and may have been sold again.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, outside::recall, pack_code, region, tablets,
+};
+use serde_json::{Value, json};
+
+fn packs(quantity: u32) -> Value {
+    json!({ "lines": [{ "product": gtin(1), "lot": "A1", "quantity": quantity }] })
+}
+
+/// Returns the packs that are outside, returned and collected.
+async fn figures(staff: Staff<'_>, kind: &str) -> Value {
+    let own = staff.progress(&gtin(1), "A1").await;
+    json!([own[kind]["outside"], own[kind]["returned"], own["collection"]["collected"]])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn counted_surplus_is_outside_unless_it_was_on_hold_or_recalled() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff
+        .receive(json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": 15, "medicine": tablets("Examplol") }]))
+        .await;
+    let mistyped = staff.post("/v1/stock/return", packs(10)).await;
+    staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": packs(5)["lines"] })).await;
+    staff.post("/v1/stock/return", packs(2)).await;
+    staff.notice(&gtin(1), "A1").await;
+    let entry = &mistyped["entries"][0]["number"];
+    staff.post("/v1/stock/reverse", json!({ "entry": entry, "quantity": 1, "reason": "Typo" })).await;
+    staff.post("/v1/stock/return", packs(4)).await;
+    recall(&node).await;
+    staff.post("/v1/stock/return", packs(8)).await;
+    assert_eq!(figures(staff, "without_serials").await, json!([1, 14, 14]));
+    let ending = |confirmed: bool| json!({ "product": gtin(1), "lot": "A1", "confirmed": confirmed });
+    assert_eq!(staff.send("/v1/recalls/complete", &ending(false)).await.json()["is_confirmable"], true);
+    staff.post("/v1/recalls/complete", ending(true)).await;
+    let response = Staff::of(&node, REGULATOR).send("/v1/recalls/close", &ending(false)).await;
+    assert!(response.text().contains("Outside the network: 1."), "{}", response.text());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn recorded_surplus_is_outside_until_a_member_receives_it() {
+    let node = region().await;
+    let [staff, other] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = ["S0", "S1", "S2", "S3"].map(|it| pack_code(&gtin(1), "A1", it));
+    staff.receive(codes.iter().map(|code| json!({ "code": code, "medicine": tablets("Examplol") })).collect()).await;
+    staff.post("/v1/packs/return-outside", json!(codes[..2])).await;
+    staff.post("/v1/packs/return-outside?reason=6", json!([codes[2]])).await;
+    other.receive(json!([{ "code": codes[1] }])).await;
+    recall(&node).await;
+    staff.post("/v1/packs/return-outside", json!([codes[3]])).await;
+    assert_eq!(figures(staff, "packs").await, json!([1, 3, 3]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn surplus_that_goes_back_under_a_members_order_is_not_outside() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let [batch, pack] = [batch_code(&gtin(1), "A1"), pack_code(&gtin(1), "A1", "S0")];
+    seller.receive(json!([{ "code": batch, "quantity": 3, "medicine": tablets("Examplol") }])).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 3 }]);
+    buyer
+        .post("/v1/purchase-orders", json!({ "number": "PO-1", "supplier": { "member": HOSPITAL }, "lines": lines }))
+        .await;
+    seller.post("/v1/stock/ship", json!({ "order": "PO-1", "lines": packs(3)["lines"] })).await;
+    buyer
+        .post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": batch, "quantity": 2 }, { "code": pack }] }))
+        .await;
+    buyer.post("/v1/stock/return", packs(2)).await;
+    buyer.post("/v1/packs/return-outside", json!([pack])).await;
+    recall(&node).await;
+    assert_eq!(figures(buyer, "without_serials").await, json!([null, 2, 3]));
+    assert_eq!(figures(buyer, "packs").await, json!([null, 1, 3]));
+}
