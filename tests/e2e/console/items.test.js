@@ -335,3 +335,17 @@ test("the search finds a mass in another unit, part of a batch, a serial, an ord
   await scan(page, `]E0${gtin.slice(1)}`);
   await page.getByRole("heading", { name: "Batches" }).waitFor();
 });
+
+test("a manufacturer ships a pack to a company that is no member, and its receiver sees the gap", async (t) => {
+  const [pack] = await newLot(node, gtin, "OUT1", 1, maker, 20);
+  const page = await openConsole(t, browser, node, maker, { path: pathOf(pack) });
+  await hasState(page, /./);
+  await loaded(page);
+  await act(page, "Ship to a non-member", () => fill(page, { Consignee: "Example Wholesale" }));
+  await shows(page, "Shipped out of the network");
+  const receipt = await asked(node, "/v1/goods-in", { lines: [{ code: pack }] }, staff);
+  assert.deepEqual(receipt.warnings, ["custody-gap"]);
+  const receiver = await openConsole(t, browser, node, staff, { path: pathOf(pack) });
+  await shows(receiver, "no record until the next receipt");
+  await checkScreen(receiver, "custody-gap");
+});
