@@ -224,6 +224,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::PackAlias(fields) => packs::add_aliases(context, fields),
         Act::PackRecord(fields) => recorded::record_packs(context, fields),
         Act::PackLotCorrect(fields) => recorded::correct_lot(context, fields),
+        Act::PackSizeCorrect(fields) => recorded::correct_size(context, fields),
         Act::Aggregate(fields) => units::aggregate(context, fields),
         Act::Disaggregate(fields) => units::disaggregate(context, fields),
         Act::Dissolve(fields) => units::dissolve(context, fields),

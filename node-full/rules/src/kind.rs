@@ -165,6 +165,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(601, "pack-alias", ISSUER),
     plain(602, "pack-record", RECORDER).since(3),
     packs(603, "pack-lot-correct", ["", "", "h", "h", "h"], AS_HOLDER).since(4),
+    packs(604, "pack-size-correct", ["", "", "h", "h", "h"], AS_HOLDER).since(5),
     items(700, "aggregate", HOLDER, AS_HOLDER),
     items(701, "disaggregate", HOLDER, AS_HOLDER),
     plain(702, "dissolve", HOLDER),

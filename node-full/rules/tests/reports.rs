@@ -13,8 +13,9 @@ use medproof_core::{
     verdict::{Overall, Purpose, codes},
 };
 use medproof_rules::body::{
-    Act, HoldReason, LotHold, LotRelease, LotReport, LotRestriction, PackLotCorrection, PackRecall, ProductConsent,
-    ProductDispute, ProductGiveUp, RecallDepth, RecallReason, Severity,
+    Act, DestroyReason, HoldReason, LotHold, LotRelease, LotReport, LotRestriction, PackLotCorrection, PackRecall,
+    PackSizeCorrection, PartialWriteOff, ProductConsent, ProductDispute, ProductGiveUp, RecallDepth, RecallReason,
+    Severity,
 };
 
 fn ledger() -> TestLedger {
@@ -123,6 +124,37 @@ fn a_pack_moves_into_a_recalled_lot_but_not_out_of_one() {
     assert_eq!(overall(&ledger, "S1", Purpose::Holder), Overall::DoNotUse);
     assert_eq!(ledger.refusal_code(HOSPITAL, move_to(&ledger, "L2")), "rules.state.recalled-lot");
     ledger.check_chains();
+}
+
+#[test]
+fn only_the_holder_of_a_recorded_pack_corrects_its_size_and_only_once() {
+    let resize = |ledger: &TestLedger, units: [u16; 3]| {
+        let [size, before, after] = units.map(|it| it.try_into().unwrap());
+        Act::PackSizeCorrect(PackSizeCorrection { size, before, after, items: ledger.held(&["S1"]) })
+    };
+    let mut ledger = ledger();
+    let full = ledger.pack("S1").quantity_left;
+    assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [99, full, 99])), "rules.event.kind");
+    ledger.force_rules(5);
+    assert_eq!(ledger.refusal_code(CLINIC, resize(&ledger, [99, full, 99])), "rules.holder.other");
+    assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [99, full, 98])), "rules.event.body");
+    ledger.apply_ok(HOSPITAL, resize(&ledger, [99, full, 99]));
+    assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [99, full, 99])), "rules.quantity.short");
+    let (reason, amount) = (DestroyReason::Damaged, 9.try_into().unwrap());
+    ledger.apply_ok(HOSPITAL, Act::WriteOffPartly(PartialWriteOff { reason, amount, items: ledger.held(&["S1"]) }));
+    assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [50, 90, 51])), "rules.event.body");
+    ledger.apply_ok(HOSPITAL, resize(&ledger, [50, 90, 41]));
+    assert_eq!(ledger.pack("S1").quantity_left, 41);
+    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
+    assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [50, 41, 50])), "rules.state.dispensed-pack");
+    ledger.check_chains();
+
+    let mut ledger = TestLedger::new();
+    ledger.force_rules(5);
+    for act in [register_product(1, None), release_lot(1, "L1", EXPIRY), register_packs(1, "L1", &["S1"])] {
+        ledger.apply_ok(HOSPITAL, act);
+    }
+    assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [99, full, 99])), "rules.product.owned");
 }
 
 #[test]

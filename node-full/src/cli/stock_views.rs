@@ -49,7 +49,7 @@ pub(crate) enum StockViewCommand {
     Discard(DiscardArgs),
     /// Correct the batch of a dispensing without a serial.
     CorrectBatch(CorrectDispensingArgs),
-    /// Convert a counted batch to the corrected pack size of its medicine.
+    /// Convert a batch to the corrected pack size of its medicine.
     Convert(ConvertArgs),
     /// Reverse a write-off of counted stock, its return to the supplier, or a patient's return.
     Reverse(ReverseEntryArgs),

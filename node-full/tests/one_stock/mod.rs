@@ -19,6 +19,7 @@ mod model;
 mod months;
 mod opening;
 mod outside;
+mod pack_sizes;
 mod patient_returns;
 mod prescription_copies;
 mod prescription_model;

@@ -52,7 +52,7 @@ async fn each_later_receiver_is_warned_until_it_has_decided() {
         assert_eq!([maker.ship(first, item).await, maker.ship(first, &codes[1]).await], ["suspect-pack", ""]);
         assert_eq!(first.receive(json!([{ "code": codes[1] }])).await["warnings"], json!([]));
         assert_eq!(first.receive(json!([{ "code": item }])).await["warnings"], json!(["suspect-pack"]));
-        first.decide(&first.suspicion().await, "dismissed").await;
+        first.decide(&first.suspicion().await, "procedural").await;
         assert_eq!(first.ship(second, item).await, "");
         second.post("/v1/packs/receive", json!([item])).await;
         assert_eq!(warnings(&second.send("/v1/packs/dispense", &json!([code])).await), "suspect-pack");

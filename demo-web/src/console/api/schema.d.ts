@@ -3672,7 +3672,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Books a counted batch again under the corrected pack size of its medicine */
+        /** Books a batch again under the corrected pack size of its medicine */
         post: operations["post_stock_convert"];
         delete?: never;
         options?: never;
@@ -9281,7 +9281,7 @@ export interface components {
             /** @description The scan. */
             code: string;
         };
-        /** @description A request to give a counted batch the pack size of its medicine. */
+        /** @description A request to give a batch the pack size of its medicine. */
         PackSizeConversion: {
             /** @description The batch number. */
             lot: string;
@@ -22064,7 +22064,10 @@ export interface operations {
     };
     post_stock_convert: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;

@@ -28,8 +28,10 @@ pub(super) fn can_offload(event: &[u8]) -> bool {
     let Some(kind) = Event::from_bytes(event).ok().and_then(|event| kind::find(event.head().kind)) else {
         return false;
     };
-    let opens_box = [number::DISPENSE_PARTLY, number::DISPENSE_RETURN, number::WRITE_OFF_PARTLY].contains(&kind.number);
-    kind.number == number::PACK_REGISTER || !kind.capacities.is_empty() && !opens_box
+    let changes_units =
+        [number::DISPENSE_PARTLY, number::DISPENSE_RETURN, number::WRITE_OFF_PARTLY, number::PACK_SIZE_CORRECT]
+            .contains(&kind.number);
+    kind.number == number::PACK_REGISTER || !kind.capacities.is_empty() && !changes_units
 }
 
 impl ArchiveClient {

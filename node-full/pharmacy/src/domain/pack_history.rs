@@ -202,6 +202,13 @@ impl<'a> HistoryReader<'a> {
                     }
                     history.undoable = None;
                 }
+                number::PACK_SIZE_CORRECT => {
+                    if let Act::PackSizeCorrect(fields) = &self.event(*index)?.act {
+                        taken = i64::from(fields.size.get()) - i64::from(fields.after.get());
+                    }
+                    registration = Some(*index);
+                    history.undoable = None;
+                }
                 number::SAMPLE | number::EXPORT => history.undoable = None,
                 number::UNDO => {
                     let last = history.undoable.and_then(|at| history.dispensings.get(at));
@@ -226,11 +233,15 @@ impl<'a> HistoryReader<'a> {
         Ok(history)
     }
 
-    /// Returns the pack's original quantity, read from the `registration` event, minus `taken`.
+    /// Returns the pack's size, read from the event that registered or corrected it, minus `taken`.
     fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
         let event = self.event(registration.ok_or_else(index_error)?)?;
-        let (Act::PackRegister(fields) | Act::PackRecord(fields)) = &event.act else { return Err(index_error()) };
-        u16::try_from(i64::from(fields.quantity.get()) - taken).map_err(|_| index_error())
+        let full = match &event.act {
+            Act::PackRegister(fields) | Act::PackRecord(fields) => fields.quantity,
+            Act::PackSizeCorrect(fields) => fields.size,
+            _ => return Err(index_error()),
+        };
+        u16::try_from(i64::from(full.get()) - taken).map_err(|_| index_error())
     }
 
     fn event(&mut self, index: LeafIndex) -> Result<Rc<DecodedEvent>> {

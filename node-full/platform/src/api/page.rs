@@ -13,6 +13,9 @@ impl Page {
     /// The page that a request without parameters gets.
     pub const FIRST: Self = Self { offset: 0, len: 1_000 };
 
+    /// The page with every entry, for work inside the node.
+    pub const ALL: Self = Self { offset: 0, len: usize::MAX };
+
     /// Checks the parameters `offset` and `most`.
     pub fn new(offset: Option<usize>, most: Option<usize>) -> Result<Self, Problem> {
         let len = most.unwrap_or(Self::FIRST.len);

@@ -41,7 +41,7 @@ pub use crate::kinds::{
         HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
         RecallDepth, RecallReason, Severity,
     },
-    recorded::{PackLotCorrection, ProductRecord, ReturnOutside},
+    recorded::{PackLotCorrection, PackSizeCorrection, ProductRecord, ReturnOutside},
     records::{AuditLogCommitment, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
     reports::{LotReport, PackRecall},
     returns::DispenseReturn,
@@ -262,6 +262,7 @@ acts! {
     601 PACK_ALIAS PackAlias(PackAlias),
     602 PACK_RECORD PackRecord(PackRegister),
     603 PACK_LOT_CORRECT PackLotCorrect(PackLotCorrection),
+    604 PACK_SIZE_CORRECT PackSizeCorrect(PackSizeCorrection),
     700 AGGREGATE Aggregate(AggregationBody),
     701 DISAGGREGATE Disaggregate(DisaggregationBody),
     702 DISSOLVE Dissolve(Dissolve),
@@ -341,6 +342,7 @@ impl Act {
             | Self::Dispense(ItemsAtSite { items, .. })
             | Self::Sample(ItemsAtSite { items, .. })
             | Self::PackLotCorrect(PackLotCorrection { items, .. })
+            | Self::PackSizeCorrect(PackSizeCorrection { items, .. })
             | Self::WriteOffPartly(PartialWriteOff { items, .. })
             | Self::PackRecall(PackRecall { items })
             | Self::PackRecallLift(PackRecall { items })

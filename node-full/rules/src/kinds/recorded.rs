@@ -61,6 +61,20 @@ fields! {
     }
 }
 
+fields! {
+    /// The holder of recorded packs corrects their size (rules version 5).
+    PackSizeCorrection {
+        /// The number of dose units in a full pack.
+        size: NonZeroU16,
+        /// The units that the ledger has in each pack.
+        before: NonZeroU16,
+        /// The units that are really in each pack.
+        after: NonZeroU16,
+        /// The packs.
+        items: EventItems,
+    }
+}
+
 pub(crate) fn record_product(
     context: &mut ExecutionContext<'_, '_>,
     fields: &ProductRecord,
@@ -144,6 +158,30 @@ pub(crate) fn correct_lot(
         *lot = fields.lot.clone();
         lots::mark_moved(context, &path)?;
         note_second_hospital(context, &path, &new)
+    })
+}
+
+/// Changes the units in recorded packs, also under a hold or inside a case. An unopened pack stays full.
+pub(crate) fn correct_size(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &PackSizeCorrection,
+) -> Result<(), ExecutionError> {
+    let check = ItemRequirements::new(ItemColumn::Quarantine, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        let ItemLeaf::Pack { pack, lot, .. } = &item.leaf else { return refuse(Rule::EventBody) };
+        let (path, _) = lots::find(context, &pack.product, lot)?;
+        require(context.is_recorded_lot(&path)?, Rule::ProductOwned)?;
+        let is_opened = match hold::underlying_state(item.state, item.prior).known() {
+            Some(State::Active) => false,
+            Some(State::PartlyDispensed) => true,
+            _ => return item.refuse_state(State::InTransit),
+        };
+        require(item.quantity() == fields.before.get(), Rule::QuantityShort)?;
+        require(fields.after == fields.size || (is_opened && fields.after < fields.size), Rule::EventBody)?;
+        item.set_quantity(fields.after.get());
+        // An undo would restore the units of the old size.
+        item.prior = item.prior.filter(|prior| matches!(prior, leaf::PriorState::Held { .. }));
+        Ok(())
     })
 }
 

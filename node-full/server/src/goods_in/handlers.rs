@@ -71,14 +71,15 @@ pub(crate) async fn correct(
     Ok(response::json(&receipt::correct(app.submitter(), &app.records, caller, (number, &new)).await?))
 }
 
-/// Gives a counted batch the pack size of its medicine.
+/// Gives a batch the pack size of its medicine.
 pub(crate) async fn convert(
     State(app): State<SharedState>,
-    context: RequestContext,
+    context: MemberContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = request::json(&context, &bytes)?;
-    Ok(response::json(&block_in_place(|| pack_size::convert(&app.node, context.caller()?, &request))?))
+    let conversion = request::json(&context, &bytes)?;
+    let call = request::member_request(&context)?;
+    Ok(response::json(&pack_size::convert(app.submitter(), &app.records, call, &conversion).await?))
 }
 
 /// A page of goods receipts.

@@ -40,7 +40,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .body::<NewReceiptCorrection>()
         .returns::<GoodsReceipt>(),
     Route::post("/v1/stock/convert", |method| on(method, handlers::convert))
-        .summary("Books a counted batch again under the corrected pack size of its medicine")
+        .summary("Books a batch again under the corrected pack size of its medicine")
         .staff(&[Pharmacist, Qa])
         .members(SUPPLY_CHAIN)
         .body::<PackSizeConversion>()

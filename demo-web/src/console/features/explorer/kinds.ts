@@ -49,6 +49,7 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [601, "pack-alias", ["Added pack codes", "关联追溯码"]],
   [602, "pack-record", ["Recorded outside packs", "录入非成员追溯码"]],
   [603, "pack-lot-correct", ["Corrected a pack’s batch", "更正追溯码的批号"]],
+  [604, "pack-size-correct", ["Corrected a pack’s size", "更正追溯码的包装规格"]],
   [700, "aggregate", ["Packed", "装箱"]],
   [701, "disaggregate", ["Unpacked", "拆箱取出"]],
   [702, "dissolve", ["Emptied a case", "整箱拆箱"]],

@@ -41,6 +41,7 @@ const EVENTS: Record<string, Text> = {
   "recall-close": ["Recall closed", "召回结案"],
   "lot-report-dismiss": ["Recall report dismissed", "驳回召回报告"],
   "pack-lot-correct": ["Batch corrected", "更正批号"],
+  "pack-size-correct": ["Pack size corrected", "更正包装规格"],
   "lot-release": ["Batch released", "批次放行"],
   "lot-record": ["Recorded on arrival", "收货时录入"],
   "lot-correct": ["Expiry date corrected", "更正有效期"],

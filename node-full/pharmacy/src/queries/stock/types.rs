@@ -197,7 +197,7 @@ pub enum TaskKind {
     PrescriptionValidity,
     /// A correction has left a batch's stock uncertain. Count it at the ward that `other` names, or else in the store.
     Recount,
-    /// A counted batch has the pack size `other`, which is not its medicine's: `POST /v1/stock/convert`.
+    /// A batch has the pack size `other`, which is not its medicine's: `POST /v1/stock/convert`.
     PackSizeDiffers,
     /// The box `other` left another medicine's counted stock. Link its code again, then `POST /v1/packs/correct-batch`.
     WrongLink,

@@ -7,6 +7,7 @@ mod lines;
 mod order;
 pub mod pack_size;
 pub mod receipt;
+pub(crate) mod recorded_size;
 pub mod removal;
 mod restated;
 pub mod scanned;

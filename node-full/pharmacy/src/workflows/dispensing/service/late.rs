@@ -23,10 +23,11 @@ use crate::{
                 types::EntryKind,
             },
             inventory::service::{
-                book::{Flow, StockBook},
+                book::{Flow, StockBook, mark_as_adjustment},
                 holds::EffectiveState,
             },
             late::{LATE_REQUESTS, LateEntry},
+            notes::MovementNote,
         },
     },
     workflows::dispensing::types::DispensingRecord,
@@ -44,14 +45,17 @@ use medproof_core::{
     leaf::State,
     log::LeafIndex,
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, ItemReference},
+};
 use medproof_platform::{
     api::{invalid, problem::Problem, warning::Warning},
     history,
 };
 use medproof_rules::{
     RefusedObjectKind, Rule,
-    body::{Act, SiteId, number},
+    body::{Act, Capacity, DestroyReason, EventBody, PartialWriteOff, SiteId, number},
 };
 use std::{collections::BTreeMap, num::NonZeroU16};
 use tokio::task::block_in_place;
@@ -163,18 +167,16 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
     let Some(booked) = book.pack(pack)?.filter(|it| matches!(it.left_by, None | Some(Flow::WrittenOff))) else {
         return Ok(None);
     };
-    let usability = Usability::new(node, index, *member);
-    let is_blocked = !booked.is_on_hand()
-        || usability
-            .require(&pack.product, &booked.lot, Purpose::HandOut)
-            .and_then(|()| usability.require_box(pack))
-            .is_err()
-        || EffectiveState::of(&index, pack)?.is_some_and(|state| state.is_quarantined());
-    let amount = handout.amount_from_pack(&index, pack)?.or(NonZeroU16::new(booked.units));
-    let (_, goods) = handout.goods_from_pack(pack, amount)?;
-    let available = written_off_since(&index, pack, late.time_ms)? + if is_blocked { booked.units.into() } else { 0 };
-    let fits = |given: u64| given + goods.units <= available;
+    let is_blocked = is_blocked(handout, &book, pack)?;
+    let stated = handout.amount_from_pack(&index, pack)?;
+    let (_, goods) = handout.goods_from_pack(pack, stated.or(NonZeroU16::new(booked.units)))?;
+    let written_off = book.unexplained_units(pack, late.time_ms)?;
     let given = returned_boxes::dispensed(book.rows(), key, goods.contents, Some(&call.id))?;
+    // A count saw only a part of the entry, because the rest was booked then and has been undone since.
+    let is_partly_counted = stated.is_some() && written_off.counted > given && written_off.all < given + goods.units;
+    let takes_from_pack = is_blocked || is_partly_counted;
+    let available = written_off.all + if takes_from_pack { booked.units.into() } else { 0 };
+    let fits = |given: u64| given + goods.units <= available;
     if !fits(given) {
         return if is_blocked { Err(Problem::new(Rule::QuantityOver)) } else { Ok(None) };
     }
@@ -193,29 +195,53 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
         returned_boxes::reserve(journal.tx, *member, pack, call.id)?;
         let rest = u16::try_from(available.saturating_sub(given + goods.units))
             .ok()
-            .filter(|_| is_blocked && booked.is_on_hand());
+            .filter(|_| takes_from_pack && booked.is_on_hand());
         WRITE_OFFS_DUE.set(journal.tx, &(*member, pack.clone(), call.id), rest.as_ref())?;
         dispense_from_pack(journal, (&batch, site), units, late)
     })?;
     let dispensing = Dispensing::read(&node.view(), *member, &call.id)?;
     let mut done = counted::response(node, records, &dispensing, counted::update_record(node, records, &dispensing)?)?;
     done.counted.iter_mut().for_each(|counted| counted.shortfall = 0);
-    done.warnings.extend((is_blocked && booked.is_on_hand()).then_some(Warning::WriteOffNeeded));
+    done.warnings.extend((takes_from_pack && booked.is_on_hand()).then_some(Warning::WriteOffNeeded));
     Ok(Some(done))
 }
 
-pub(super) fn written_off_since(index: &LedgerIndex<'_>, pack: &PackId, time_ms: u64) -> Result<u64, NodeError> {
-    let mut units = 0;
-    for (at, step) in index.custody(&index.paths().pack(pack))? {
-        if step.entry().kind == number::WRITE_OFF_PARTLY
-            && history::block_time(index, at)?.0 >= time_ms
-            && let Act::WriteOffPartly(fields) = history::act_at(index, at)?
-            && fields.reason == medproof_rules::body::DestroyReason::NotStated
-        {
-            units += u64::from(fields.amount.get());
-        }
+/// Writes the rest of a late entry off its pack, if a stocktake had missed only a part of it. Returns true if it did.
+pub(super) async fn write_off_rest(handout: &Handout<'_>) -> Result<bool, Problem> {
+    let Handout { node, call, submitter, .. } = *handout;
+    let member = call.caller.member;
+    let Some(late) = handout.late else { return Ok(false) };
+    let Ok(pack) = super::scanned_pack(&LedgerIndex::new(&node.view()), &handout.request.code) else {
+        return Ok(false);
+    };
+    let key = (member, pack.clone(), call.id);
+    let Some(rest @ 1..) = WRITE_OFFS_DUE.get(&node.view(), &key)? else { return Ok(false) };
+    if block_in_place(|| is_blocked(handout, &StockBook::open(node, member)?, &pack))? {
+        return Ok(false);
     }
-    Ok(units)
+    let left = LedgerIndex::new(&node.view()).quantity_left(&pack)?.unwrap_or(0);
+    if let Some(amount) = NonZeroU16::new(left.saturating_sub(rest)) {
+        let items =
+            items::resolve(&LedgerIndex::new(&node.view()), Capacity::Holder, &[ItemReference::Pack(pack)])?.items;
+        let act = Act::WriteOffPartly(PartialWriteOff { reason: DestroyReason::NotStated, amount, items });
+        let step = call.step(b"write-off");
+        mark_as_adjustment(node, member, step.id)?;
+        MovementNote::Document(vec![late.remark()]).save(node.db(), &step).await?;
+        step.send(submitter, EventBody::new(step.id, act), Some(Capacity::Holder)).await?;
+    }
+    node.db().write(member, |tx| WRITE_OFFS_DUE.remove(tx, &key))?;
+    Ok(true)
+}
+
+/// Returns true if the pack is not on hand, or must not be handed out.
+fn is_blocked(handout: &Handout<'_>, book: &StockBook, pack: &PackId) -> Result<bool, Problem> {
+    let Some(booked) = book.pack(pack)?.filter(|it| it.is_on_hand()) else { return Ok(true) };
+    let usability = Usability::new(handout.node, book.index(), handout.call.caller.member);
+    Ok(usability
+        .require(&pack.product, &booked.lot, Purpose::HandOut)
+        .and_then(|()| usability.require_box(pack))
+        .is_err()
+        || EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.is_quarantined()))
 }
 
 /// Returns true if a letter that has been lifted since covered the batch at `time_ms`.

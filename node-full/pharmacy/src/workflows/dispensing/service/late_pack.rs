@@ -1,6 +1,6 @@
 //! Records the late entry of a blocked pack on the ledger, as a past fact. That needs rules version 5.
 
-use super::{Handout, completed, late};
+use super::{Handout, completed};
 use crate::{
     domain::{
         pack_history::HistoryReader,
@@ -139,7 +139,7 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
         || node.ledger().rules_version(index.view())? < 5
         || index.packed_in(&index.paths().pack(pack))?.is_some()
         || handed_over::has_absent_units(&index, member, pack)?
-        || late::written_off_since(&index, pack, time_ms)? > 0
+        || book.unexplained_units(pack, time_ms)?.all > 0
     {
         return Ok(None);
     }

@@ -185,6 +185,10 @@ pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
         Some(done) => done,
         None => hand_out(submitter, &handout, params).await?,
     };
+    // If this fails, the warning stays and staff write the units off.
+    if late::write_off_rest(&handout).await.unwrap_or(false) {
+        done.warnings.retain(|it| *it != Warning::WriteOffNeeded);
+    }
     done.warnings.extend(warnings.into_iter().chain(handover::outage_warning(node)));
     done.warnings.extend(handout.report_late(done.quantity.value)?);
     // The dispensing is booked, so a failure to find its warnings must not fail the request.

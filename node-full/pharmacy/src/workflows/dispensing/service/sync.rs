@@ -78,7 +78,7 @@ impl Projection for PatientRecords<'_> {
 }
 
 /// Updates the records that these events affect.
-pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafIndex]) -> Result {
+pub(crate) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafIndex]) -> Result {
     let (view, members) = (node.view(), node.author().members());
     let index = LedgerIndex::new(&view);
     for event in events {
@@ -92,7 +92,7 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
                 correct_records(node, records, &index, &pack, &body.idempotency)?;
                 continue;
             }
-            if is_reversal {
+            if is_reversal || head.kind == number::PACK_SIZE_CORRECT {
                 explain_surplus(node, head.member, &body.idempotency, &pack)?;
             }
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
@@ -109,7 +109,7 @@ pub(super) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
     Ok(())
 }
 
-/// Takes back the surplus that the undo `request` explains.
+/// Takes back the surplus that the undo or correction `request` explains.
 pub(super) fn explain_surplus(node: &Node, member: MemberId, request: &Digest, pack: &PackId) -> Result {
     let booking = Booking { member, staff: &actor_of(node, member, request)?.subject, request: Digest::ZERO };
     surplus::explain(node, booking, pack).map_err(|problem| NodeError::new(problem.known().unwrap_or(Code::NodeStore)))
@@ -238,8 +238,14 @@ pub(super) fn actor_of(node: &Node, member: MemberId, request: &Digest) -> Resul
     Ok(RequestActor::find(&node.view(), member, request)?.unwrap_or_else(unknown))
 }
 
-const KINDS: [EventKind; 5] =
-    [number::PACK_LOT_CORRECT, number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
+const KINDS: [EventKind; 6] = [
+    number::PACK_LOT_CORRECT,
+    number::PACK_SIZE_CORRECT,
+    number::DISPENSE,
+    number::DISPENSE_PARTLY,
+    number::UNDO,
+    number::DISPENSE_RETURN,
+];
 
 /// The number of events after which a node without patients moves the cursor to the end of the log.
 const MIN_SKIPPED_EVENTS: u64 = 1_000;

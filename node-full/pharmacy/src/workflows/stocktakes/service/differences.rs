@@ -110,7 +110,7 @@ fn uncounted_opened(
     Ok(uncounted)
 }
 
-/// Returns the count of a pack's contents, unless an undo or a late entry may have booked its difference since.
+/// Returns the count of a pack's contents, unless a correction or a late entry may have booked its difference since.
 pub(super) fn contents(
     book: &StockBook,
     id: StocktakeId,
@@ -120,7 +120,7 @@ pub(super) fn contents(
     let Some(count) = scan.contents else { return Ok(None) };
     let index = book.index();
     for (at, step) in index.custody(&index.paths().pack(pack))?.iter().filter(|(at, _)| at.0 >= scan.position) {
-        if matches!(step.entry().kind, number::UNDO | number::DISPENSE_RETURN)
+        if matches!(step.entry().kind, number::UNDO | number::DISPENSE_RETURN | number::PACK_SIZE_CORRECT)
             || LATE_MOVEMENTS.contains(book.rows(), &(id.member, true, at.0))?
         {
             return Ok(None);

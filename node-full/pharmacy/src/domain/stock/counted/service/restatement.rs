@@ -106,7 +106,8 @@ impl JournalWriter<'_> {
         if let Some(it) = dispensing.as_mut().filter(|it| old != new && it.is_whole) {
             it.count_in_packs(entry.units.map_or(old, |booked| booked.contents.size()));
         }
-        let is_loose = dispensing.as_ref().is_some_and(|it| it.is_in_units);
+        let is_surplus_in_pack = entry.kind == EntryKind::Adjustment && entry.details.serial.is_some();
+        let is_loose = is_surplus_in_pack || dispensing.as_ref().is_some_and(|it| it.is_in_units);
         let change = if is_loose {
             entry.units_at(old)
         } else {

@@ -2,9 +2,10 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::{COUNT_EXPLAINED, Correction, Moment},
+    corrections::{CORRECTIONS, COUNT_EXPLAINED, Correction, Moment},
     returned_boxes, scan,
     scanned_boxes::BOX_ENTRIES,
+    totals,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -36,8 +37,11 @@ impl JournalWriter<'_> {
                 break;
             }
         }
+        // Another size would change the boxes that are counted already.
+        let is_counted = totals::of_batch(self.tx, batch.key(member)).next().is_some();
+        let counted = self.stock(&batch, site)?.contents.per_pack.filter(|size| is_counted && size.get() > 1);
         if let Some(full) = NonZeroU16::new(full).filter(|full| full.get() > 1) {
-            own::fix_pack_size(self.tx, &batch.key(member), full)?;
+            own::fix_pack_size(self.tx, &batch.key(member), counted.unwrap_or(full))?;
         }
         Ok(batch)
     }
@@ -55,13 +59,13 @@ impl JournalWriter<'_> {
         self.append(EntryKind::Adjustment, &batch, site, signed(units), details(pack, reason))?;
         let key = (self.booking.member, pack.clone());
         let dispensings = history.dispensings.len() as u64;
-        let undone = undone_units(self, pack, dispensings)?;
+        let undone = undone_units(self, pack, dispensings)? + u64::from(history.full);
         SURPLUSES.insert(self.tx, &key, &Surplus { line: (batch.key(key.0), site), units, dispensings, undone })?;
         Ok(returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?)
     }
 }
 
-/// Takes a pack's surplus back, as far as the undo of an earlier dispensing has put those units into the pack again.
+/// Takes a pack's surplus back, as far as an undo or a corrected size has put those units into the pack.
 pub(crate) fn explain(node: &Node, booking: Booking<'_>, pack: &PackId) -> Result<(), Problem> {
     let key = (booking.member, pack.clone());
     if !SURPLUSES.contains(&node.view(), &key)? {
@@ -73,15 +77,22 @@ pub(crate) fn explain(node: &Node, booking: Booking<'_>, pack: &PackId) -> Resul
         let Surplus { line: ((_, product, lot), site), units, dispensings, undone } =
             SURPLUSES.require(journal.tx, &key)?;
         let batch = Batch::find(&journal.index, &product, &lot)?;
-        let now_undone = undone_units(journal, pack, dispensings)?;
+        let full = HistoryReader::new(&journal.index).read(pack)?.full;
+        let now_undone = undone_units(journal, pack, dispensings)? + u64::from(full);
         let explained = now_undone.saturating_sub(undone).min(units).min(journal.stock(&batch, site)?.units);
         if explained > 0 {
-            journal.append(
+            let original = journal.append(
                 EntryKind::Adjustment,
                 &batch,
                 site,
                 -signed(explained),
                 details(pack, COUNT_EXPLAINED.into()),
+            )?;
+            // As a correction, it has the cost of the surplus.
+            CORRECTIONS.insert(
+                journal.tx,
+                &(key.0, original),
+                &Correction { original, change: 0, is_amendment: true },
             )?;
             returned_boxes::add(journal.tx, &key, (&product, lot), -signed(explained))?;
         }
@@ -175,7 +186,8 @@ fn details(pack: &PackId, reason: String) -> EntryDetails {
 struct Surplus {
     line: (BatchKey, SiteId),
     units: u64,
-    /// The number of dispensings before the count, and their units that are known to be back in the pack.
+    /// The number of dispensings before the count, and their units that are known to be back in the pack, plus
+    /// its size.
     dispensings: u64,
     undone: u64,
 }

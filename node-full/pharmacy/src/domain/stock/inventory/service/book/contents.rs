@@ -1,16 +1,16 @@
 //! Finds out how many base units a pack had at an earlier position of the log.
 
-use super::PACKS;
+use super::{ADJUSTMENTS, PACKS, PAST_SIZES, StockBook};
 use medproof_basics::error::Result;
 use medproof_core::{
-    identity::PackId,
+    identity::{Lot, PackId, ProductCode},
     leaf::{Leaf, PriorState, State},
     log::LeafIndex,
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::history;
-use medproof_rules::body::{Act, number};
-use std::collections::HashMap;
+use medproof_rules::body::{Act, DestroyReason, number};
+use std::collections::{BTreeMap, HashMap};
 
 /// A reader of packs' past contents. It caches registrations, because one can name 10,000 packs.
 #[derive(Default)]
@@ -25,6 +25,7 @@ impl PastContents {
         let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(PACKS.damaged()) };
         // A pack that is unopened now, or was until its last event, has always been full.
         match (history::state_without_holds(&leaf), leaf.prior) {
+            _ if !index.of_kinds_since(&[number::PACK_SIZE_CORRECT], position, 1)?.is_empty() => {}
             (Some(State::Active | State::InTransit), _) => return Ok((leaf.quantity_left, leaf.quantity_left)),
             (_, Some(PriorState::Undo { state, quantity, .. }))
                 if state == State::Active.into() && leaf.quantity_left == 0 =>
@@ -39,6 +40,11 @@ impl PastContents {
                 number::PACK_REGISTER | number::PACK_RECORD => {
                     full = self.registered(index, at)?;
                     full
+                }
+                number::PACK_SIZE_CORRECT => {
+                    let Act::PackSizeCorrect(fields) = history::act_at(index, at)? else { return Err(PACKS.damaged()) };
+                    full = fields.size.get();
+                    fields.after.get()
                 }
                 number::DISPENSE => 0,
                 number::UNDO => before_last,
@@ -65,6 +71,59 @@ impl PastContents {
         };
         self.registered.insert(position.0, fields.quantity.get());
         Ok(fields.quantity.get())
+    }
+}
+
+/// The earlier sizes of each batch's packs, oldest first, each with the log index at which it ended.
+pub(crate) type PastSizes = BTreeMap<(ProductCode, Lot), Vec<(u64, u16)>>;
+
+/// The units that were written off a pack without a stated reason.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct UnexplainedUnits {
+    pub(crate) all: u64,
+    /// The part that stocktakes have missed.
+    pub(crate) counted: u64,
+}
+
+impl StockBook {
+    /// Reads the batches whose packs have had more than one size.
+    pub(crate) fn past_sizes(&self) -> Result<PastSizes> {
+        let mut sizes = PastSizes::new();
+        for row in PAST_SIZES.under(&self.rows, &self.member) {
+            let ((_, product, lot, until), size) = row?;
+            sizes.entry((product, lot)).or_default().push((until, size));
+        }
+        Ok(sizes)
+    }
+
+    /// Sums a pack's write-offs from `time_ms` on that neither a reason nor a corrected size explains.
+    pub(crate) fn unexplained_units(&self, pack: &PackId, time_ms: u64) -> Result<UnexplainedUnits> {
+        let index = self.index();
+        let mut units = UnexplainedUnits::default();
+        for (at, step) in index.custody(&index.paths().pack(pack))? {
+            let kind = step.entry().kind;
+            if !matches!(kind, number::WRITE_OFF_PARTLY | number::PACK_SIZE_CORRECT)
+                || history::block_time(&index, at)?.0 < time_ms
+            {
+                continue;
+            }
+            let body = history::body_at(&index, at)?;
+            match body.act {
+                Act::WriteOffPartly(fields) if fields.reason == DestroyReason::NotStated => {
+                    let is_counted = ADJUSTMENTS.contains(&self.rows, &(self.member, body.idempotency))?;
+                    units.all += u64::from(fields.amount.get());
+                    units.counted += if is_counted { fields.amount.get().into() } else { 0 };
+                }
+                Act::PackSizeCorrect(fields) => {
+                    let (full, left) = PastContents::default().read(&index, pack, at)?;
+                    let restored = (full - left.min(full)).saturating_sub(fields.size.get() - fields.after.get());
+                    units.all = units.all.saturating_sub(restored.into());
+                    units.counted = units.counted.saturating_sub(restored.into());
+                }
+                _ => {}
+            }
+        }
+        Ok(units)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{
     ADJUSTMENTS, BookedPack, CARD, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS, Movements,
-    PACKS, StockKey, TOTALS,
+    PACKS, PAST_SIZES, StockKey, TOTALS,
     contents::PastContents,
     stays::{self, PackMove},
 };
@@ -18,7 +18,7 @@ use medproof_core::{
     event::EventKind,
     hash::Digest,
     header::UnixMillis,
-    identity::{Day, Lot, MemberId, PackId},
+    identity::{Day, Lot, MemberId, PackId, ProductCode},
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, items, node::Node};
@@ -136,11 +136,7 @@ impl EventPosting<'_> {
                     let pack = PackId { product: new.product.clone(), serial: serial.clone() };
                     self.add(&pack, new.lot.clone(), new.quantity.get())?;
                 }
-                FULL_PACKS.insert(
-                    self.tx,
-                    &(self.member, new.product.clone(), new.lot.clone()),
-                    &new.quantity.get(),
-                )?;
+                self.set_size(&new.product, &new.lot, new.quantity.get())?;
             }
             Act::DispensePartly(fields) => {
                 let flow = self.flow_of(body.idempotency, Flow::Dispensed)?;
@@ -152,6 +148,10 @@ impl EventPosting<'_> {
             }
             Act::PackLotCorrect(fields) => {
                 fields.items.packs.iter().try_for_each(|item| self.change_lot(&item.pack, &fields.lot))?;
+            }
+            Act::PackSizeCorrect(fields) => {
+                let units = [fields.size.get(), fields.after.get()];
+                fields.items.packs.iter().try_for_each(|item| self.resize(&item.pack, units))?;
             }
             Act::Return(returned) if returned.consignee == self.member => self.accept_return(&act)?,
             _ => {}
@@ -178,7 +178,7 @@ impl EventPosting<'_> {
         let Some(wrong) = PACKS.get(self.tx, &(self.member, pack.clone()))? else { return Ok(()) };
         let right = BookedPack { lot: lot.clone(), ..wrong.clone() };
         let (full, _) = self.past.read(&self.index, pack, self.position)?;
-        FULL_PACKS.insert(self.tx, &(self.member, pack.product.clone(), lot.clone()), &full)?;
+        self.set_size(&pack.product, lot, full)?;
         for (booked, change) in [(&wrong, -1), (&right, 1)] {
             let movements = self.movements(pack, booked);
             movements.book(Flow::Received, change, change * i64::from(full));
@@ -188,6 +188,26 @@ impl EventPosting<'_> {
             }
         }
         self.save(pack, right)
+    }
+
+    /// Corrects the units in a pack. Nobody has handled it, so a stocktake must still find it.
+    fn resize(&mut self, pack: &PackId, [size, units]: [u16; 2]) -> Result {
+        let key = (self.member, pack.clone());
+        let Some(booked) = PACKS.get(self.tx, &key)?.filter(BookedPack::is_on_hand) else { return Ok(()) };
+        self.set_size(&pack.product, &booked.lot, size)?;
+        self.movements(pack, &booked).book(Flow::Adjusted, 0, i64::from(units) - i64::from(booked.units));
+        PACKS.insert(self.tx, &key, &BookedPack { units, ..booked })
+    }
+
+    /// Stores the size of a batch's newest pack, and remembers the size that it replaces.
+    fn set_size(&self, product: &ProductCode, lot: &Lot, size: u16) -> Result {
+        let key = (self.member, product.clone(), lot.clone());
+        match FULL_PACKS.get(self.tx, &key)? {
+            Some(old) if old == size => return Ok(()),
+            Some(old) => PAST_SIZES.insert(self.tx, &(key.0, key.1.clone(), key.2.clone(), self.position.0), &old)?,
+            None => {}
+        }
+        FULL_PACKS.insert(self.tx, &key, &size)
     }
 
     fn accept_return(&mut self, act: &Act) -> Result {
@@ -229,7 +249,7 @@ impl EventPosting<'_> {
                 let lot = self.index.item(&self.index.paths().pack(pack))?.and_then(|row| row.lot);
                 let lot = lot.ok_or_else(|| PACKS.damaged())?;
                 let (full, left) = self.past.read(&self.index, pack, self.position)?;
-                FULL_PACKS.insert(self.tx, &(self.member, pack.product.clone(), lot.clone()), &full)?;
+                self.set_size(&pack.product, &lot, full)?;
                 self.add(pack, lot, left)
             }
             _ => Ok(()),
@@ -330,10 +350,11 @@ fn effect_of(act: &Act, is_own: bool) -> Option<Effect> {
 }
 
 /// The kinds of event that move stock.
-pub(crate) const KINDS: [EventKind; 22] = [
+pub(crate) const KINDS: [EventKind; 23] = [
     number::PACK_REGISTER,
     number::PACK_RECORD,
     number::PACK_LOT_CORRECT,
+    number::PACK_SIZE_CORRECT,
     number::SHIP,
     number::SHIP_OUTSIDE,
     number::SHIP_CANCEL,

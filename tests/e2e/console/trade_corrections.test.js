@@ -1,0 +1,68 @@
+// Corrections of counted trade between two members, and of a pack size.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withDemo } from "../demo.js";
+import { expect } from "../expect.js";
+import { asked, checked } from "../staff.js";
+import { supplierOf } from "../supplier.js";
+import { checkScreen, click, fill, openConsole, row, shows } from "./driver.js";
+import { gs1 } from "./hospital_setup.js";
+
+let node, browser, seller, buyer;
+withDemo(async (here) => {
+  ({ node, browser } = here);
+  seller = supplierOf(node);
+  buyer = node.demo.tokens.pharmacist;
+});
+
+/** Orders and ships ten counted packs at 8, and books their receipt under `receivedLot`. */
+async function deliver(number, digits, receivedLot) {
+  const product = checked(digits);
+  const goods = (lot) => ({ order: number, lines: [{ code: gs1(product, lot), quantity: 10 }] });
+  const medicine = { name_en: `Medicine ${number}`, pack_size: "1 bag" };
+  await asked(node, "/v1/goods-in", { lines: [{ ...goods("A1").lines[0], medicine }] }, seller);
+  const lines = [{ product, quantity: 10, price: "8" }];
+  await asked(node, "/v1/purchase-orders", { number, supplier: { member: 7 }, currency: "CNY", lines }, buyer);
+  await asked(node, "/v1/stock/ship", goods("A1"), seller);
+  await asked(node, "/v1/goods-in", { ...goods(receivedLot), confirmed: true }, buyer);
+  return goods(receivedLot).lines[0];
+}
+
+test("a seller credits the packs that came back", async (t) => {
+  const line = await deliver("PO-CREDIT", "0690123400041", "A1");
+  await asked(node, "/v1/orders/PO-CREDIT/invoices", { number: "I-1" }, seller);
+  await asked(node, "/v1/stock/return", { order: "PO-CREDIT", lines: [{ ...line, quantity: 3 }] }, buyer);
+  const page = await openConsole(t, browser, node, seller, { path: "/orders/PO-CREDIT" });
+  await click(page, "Enter credit note");
+  await expect(page.getByRole("dialog").getByRole("spinbutton")).toHaveValue("3");
+  await fill(page, { "Invoice number": "C-1" });
+  await click(page, "Send credit note");
+  await row(page, /C-1.*−24\.00 CNY/).waitFor();
+  await checkScreen(page, "credit-note");
+});
+
+test("a buyer who has booked another batch than was shipped gets a task", async (t) => {
+  await deliver("PO-DISPUTE", "0690123400042", "B2");
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?view=tasks" });
+  await shows(page, "The other party of order PO-DISPUTE has another batch number");
+  await checkScreen(page, "batch-disputed");
+});
+
+test("a pharmacist converts scanned boxes to their corrected pack size", async (t) => {
+  const product = checked("0690123400043");
+  const medicine = { name_en: "Sizol", pack_size: "10 tablets" };
+  await asked(node, "/v1/goods-in", { lines: [{ code: gs1(product, "S1", "BOX1"), medicine }] }, buyer);
+  const { info } = await asked(node, `/v1/medicines/details?product=${product}`, undefined, buyer);
+  await asked(node, "/v1/medicines/change", { ...info, product, pack_size: "20 tablets" }, node.demo.tokens.qa);
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?view=tasks" });
+  await row(page, "Sizol").getByRole("button", { name: "Convert" }).click();
+  await fill(page, { Reason: "Typo" });
+  await click(page, "Convert");
+  await row(page, "Sizol").waitFor({ state: "hidden" });
+  const { lines } = await asked(node, `/v1/stock/lines?product=${product}`, undefined, buyer);
+  assert.deepEqual(
+    lines.map((line) => line.on_hand.value),
+    [20],
+  );
+});
