@@ -1,7 +1,9 @@
 //! A reported serial warns each member that meets it later.
 
 use super::{
-    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff, gtin,
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff,
+    counts::on_hand_and_usable,
+    gtin,
     outside::{CASE, make},
     pack_code, region, tablets, warnings,
 };
@@ -58,6 +60,30 @@ async fn each_later_receiver_is_warned_until_it_has_decided() {
         assert_eq!(warnings(&second.send("/v1/packs/dispense", &json!([code])).await), "suspect-pack");
         assert_eq!(second.suspicion().await["details"]["reporter"], OTHER_HOSPITAL);
         assert_eq!(first.alerts("node.suspect.pack").await.len(), 1);
+        reports.abort();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_confirmed_suspect_that_comes_back_goes_into_quarantine() {
+    for (route, is_in_case) in [("/v1/goods-in", false), ("/v1/goods-in", true), ("/v1/packs/receive", false)] {
+        let node = region().await;
+        let reports = tokio::spawn(Arc::clone(&node.app.services).run_suspect_reports());
+        let [maker, hospital] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = make(maker).await;
+        let items = if is_in_case { vec![CASE] } else { vec![codes[0].as_str(), &codes[1]] };
+        maker.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), json!(items)).await;
+        hospital.post("/v1/packs/receive", json!(items)).await;
+        maker.report_serial(&codes[if is_in_case { 2 } else { 0 }]).await;
+        hospital.post(&format!("/v1/packs/return?consignee={MANUFACTURER}"), json!(items)).await;
+        if route == "/v1/goods-in" {
+            let receipt = maker.receive(items.iter().map(|code| json!({ "code": code })).collect()).await;
+            assert_eq!(receipt["is_complete"], true);
+        } else {
+            maker.post(route, json!(items)).await;
+        }
+        node.app.services.resume_jobs().await;
+        assert_eq!(on_hand_and_usable(maker).await, [40, 30], "{route} {is_in_case}");
         reports.abort();
     }
 }

@@ -22,6 +22,7 @@ async fn counted_surplus_is_outside_unless_it_was_on_hold_or_recalled() {
     staff
         .receive(json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": 15, "medicine": tablets("Examplol") }]))
         .await;
+    staff.post("/v1/stock/holds", json!({ "reason": "inspection", "lines": packs(15)["lines"] })).await;
     let mistyped = staff.post("/v1/stock/return", packs(10)).await;
     staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": packs(5)["lines"] })).await;
     staff.post("/v1/stock/return", packs(2)).await;

@@ -60,6 +60,11 @@ pub(crate) fn set_suspect(
     SUSPECTS.set(tx, &(member, suspect_key(pack), alert.to_owned()), since.as_ref())
 }
 
+/// Returns true if an alert has blocked any of the member's boxes.
+pub(crate) fn has_suspects(index: &LedgerIndex<'_>, member: MemberId) -> Result<bool> {
+    Ok(SUSPECTS.under(index.view(), &member).first()?.is_some())
+}
+
 /// Returns true if an alert blocks a box. Releasing its quarantine on the ledger clears it.
 pub(crate) fn is_under_suspicion(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
     let marks = SUSPECTS.under(index.view(), &(member, suspect_key(pack))).values().collect::<Result<Vec<_>>>()?;

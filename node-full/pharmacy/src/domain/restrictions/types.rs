@@ -130,6 +130,11 @@ pub enum HoldReason {
 }
 
 impl HoldReason {
+    /// Returns true if it questions the goods themselves. A customer's return waits for an inspection without that.
+    pub(crate) const fn is_fault(self) -> bool {
+        !matches!(self, Self::NotStated | Self::Documents | Self::Inspection | Self::Missing)
+    }
+
     /// Converts the reason in a ledger event.
     pub const fn from_ledger(reason: PackHoldReason) -> Self {
         match reason {

@@ -86,7 +86,7 @@ fn add_medicine(
             return Ok(());
         }
         for Handover { kind, pack, lot, units, staff, sold_at, link, .. } in handovers::read(books, movement)? {
-            let price = books.price(prices, sold_at, movement)?;
+            let price = books.price(prices, sold_at, contents)?;
             let per_pack = |value: UnitValue| value.per_pack(contents.size(), currency).to_string();
             let batch = (row.key.product.clone(), lot.clone());
             if !expiries.contains_key(&batch) {

@@ -28,7 +28,7 @@ use crate::domain::{
         inventory::{
             service::{
                 balance::{self, Period},
-                book::{CardRow, StockBook, StockKey, contents::PastSizes},
+                book::{CardRow, StockBook, StockKey},
             },
             types::balance::StockFlows,
         },
@@ -45,7 +45,6 @@ use medproof_platform::api::problem::Problem;
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
     mem::discriminant,
-    num::NonZeroU16,
     ops::Range,
 };
 
@@ -57,7 +56,6 @@ pub(super) struct Books {
     pub(super) orders: Orders,
     /// The links at the end of the period.
     links: PastLinks,
-    past_sizes: PastSizes,
     times: Range<UnixMillis>,
     /// The closing stock of each line that had stock or moved, by the medicine's main code.
     pub(super) medicines: BTreeMap<ProductCode, Vec<(StockKey, i64)>>,
@@ -90,8 +88,6 @@ pub(super) struct Batch {
     pub(super) account: BatchAccount,
     /// The units and the cost of each receipt.
     receipts: BTreeMap<ReceivedBatch, Holding>,
-    /// The contents of the receipts whose packs have an earlier size, until that is corrected.
-    old_contents: BTreeMap<ReceivedBatch, PackContents>,
     /// Whether the cost depends on earlier movements than those read so far.
     needs_history: bool,
     /// The units that came back from each removal that has not been read yet.
@@ -151,16 +147,7 @@ impl Books {
             medicines.retain(|code, _| *code == main);
         }
         let currency = settings::read(book.rows(), member)?.currency;
-        Ok(Self {
-            orders: Orders::read(node)?,
-            past_sizes: book.past_sizes()?,
-            links,
-            times,
-            book,
-            member,
-            currency,
-            medicines,
-        })
+        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines })
     }
 
     /// Returns the selling price of one base unit at a position.
@@ -168,19 +155,10 @@ impl Books {
         &self,
         prices: Option<&PriceHistory>,
         at: Position,
-        movement: &Movement,
+        contents: PackContents,
     ) -> Result<Option<UnitValue>, Problem> {
-        let contents = self.contents_at(&movement.row.key, at, movement.contents);
         let price = prices.map_or(Ok(None), |prices| prices.at(self.book.rows(), self.member, at))?;
         Ok(price.and_then(|it| it.unit_value(contents, &self.currency)))
-    }
-
-    /// Returns the contents that a batch's packs with serials had at a position, so that earlier amounts stay.
-    fn contents_at(&self, key: &StockKey, at: Position, current: PackContents) -> PackContents {
-        let Position::Log(index) = at else { return current };
-        let sizes = self.past_sizes.get(&(key.product.clone(), key.lot.clone()));
-        let past = sizes.into_iter().flatten().find(|(until, _)| index < *until);
-        past.and_then(|(_, size)| NonZeroU16::new(*size)).map_or(current, |size| current.with_size(size))
     }
 
     /// Chooses the column for a receipt's goods. A change to the opening stock of an earlier period is a correction.
@@ -245,7 +223,7 @@ impl<'a> MedicineHistory<'a> {
                 RemovalKind::Return => Posting::Return(*units, amount),
                 RemovalKind::Sale(price) => Posting::Shipment(*units, amount, price),
                 RemovalKind::OutsideSale => {
-                    Posting::Shipment(*units, amount, self.books.price(prices, *left_at, movement)?)
+                    Posting::Shipment(*units, amount, self.books.price(prices, *left_at, movement.contents)?)
                 }
             })?;
             post(Posting::Correction(0, correction))?;
@@ -254,11 +232,7 @@ impl<'a> MedicineHistory<'a> {
         match &movement.origin {
             Origin::Purchase(Purchase { receipt, cost }) | Origin::Transfer(Purchase { receipt, cost }) => {
                 let corrected = receipt.as_ref().and_then(|receipt| self.corrected.get(receipt));
-                let contents = self.books.contents_at(&movement.row.key, position(&movement.row), batch.contents);
-                let cost = corrected.and_then(|it| it.unit_value(contents, &self.books.currency)).or(*cost);
-                batch
-                    .old_contents
-                    .extend(receipt.clone().filter(|_| contents != batch.contents).map(|it| (it, contents)));
+                let cost = corrected.and_then(|it| it.unit_value(batch.contents, &self.books.currency)).or(*cost);
                 let (amount, correction) = batch.account.purchase(receipt.clone(), Holding { units: received, cost });
                 let is_bought = matches!(movement.origin, Origin::Purchase(_));
                 if let Some(receipt) = receipt.clone().filter(|_| is_bought) {
@@ -277,7 +251,6 @@ impl<'a> MedicineHistory<'a> {
                 post(self.books.received(Some(receipt), received, amount)?)?;
                 post(Posting::Correction(0, difference(batch.account.amend(receipt, received, None), amount)))?;
             }
-            Origin::Resize(growth) => return batch.resize(growth, adjusted).into_iter().try_for_each(post),
             Origin::Shift => return post(Posting::Correction(adjusted, batch.account.change(adjusted))),
             _ => post(Posting::Correction(received, batch.account.change(received)))?,
         }
@@ -321,7 +294,7 @@ impl<'a> MedicineHistory<'a> {
                     self.corrected.insert(receipt.clone(), price.clone());
                     let taken_back = self.taken_back.get(receipt).map_or(0, BTreeSet::len) as u64;
                     for (key, batch) in &mut self.batches {
-                        let cost = price.unit_value(batch.contents_of(receipt), currency);
+                        let cost = price.unit_value(batch.contents, currency);
                         let amount = batch.reprice(receipt, taken_back, cost);
                         post(key, None, self.books.received(Some(receipt), 0, amount)?)?;
                         post(
@@ -371,8 +344,7 @@ impl<'a> MedicineHistory<'a> {
         let contents = self.contents(&row.key)?;
         let mut flows = StockFlows { moved_in: 0, moved_out: 0, ..row.movements.units(&row.key, contents) };
         let change = flows.net();
-        let bought = self.books.contents_at(&row.key, position(&row), contents);
-        let reader = OriginReader { books: self.books, costs: &self.costs, row: &row, contents: bought };
+        let reader = OriginReader { books: self.books, costs: &self.costs, row: &row, contents };
         let removals = reader.take_removals(&mut flows)?;
         let origin = reader.read(flows)?;
         let batch = self.batch(&row.key)?;
@@ -396,7 +368,6 @@ impl<'a> MedicineHistory<'a> {
             contents,
             account: BatchAccount::new(Holding { units: 0, cost }),
             receipts: BTreeMap::new(),
-            old_contents: BTreeMap::new(),
             needs_history: true,
             restored: BTreeMap::new(),
             sale_costs: Vec::new(),
@@ -426,39 +397,10 @@ impl Batch {
 
     /// Gives a receipt another cost, and returns the change in its amount without the packs that were `taken_back`.
     fn reprice(&mut self, receipt: &ReceivedBatch, taken_back: u64, cost: Option<UnitValue>) -> Amount {
-        let size = self.contents_of(receipt).size();
         let Some(goods) = self.receipts.get_mut(receipt) else { return Some(0) };
-        let mut kept = Holding { units: goods.units - signed(taken_back * size), ..*goods };
+        let mut kept = Holding { units: goods.units - signed(taken_back * self.contents.size()), ..*goods };
         goods.cost = cost;
         kept.revalue(cost)
-    }
-
-    fn contents_of(&self, receipt: &ReceivedBatch) -> PackContents {
-        self.old_contents.get(receipt).copied().unwrap_or(self.contents)
-    }
-
-    /// Books a corrected size, which spreads each receipt's amount over other units. The rest of `change` takes back what a
-    /// stocktake has missed.
-    fn resize(&mut self, growth: &BTreeMap<Option<ReceivedBatch>, i64>, change: i64) -> Vec<Posting<'static>> {
-        let mut postings = Vec::new();
-        let explained = change - growth.values().sum::<i64>();
-        if explained != 0 {
-            let (amount, correction) = self.account.adjust(explained, true);
-            postings.extend([Posting::Loss(explained, amount), Posting::Correction(0, correction)]);
-        }
-        for (receipt, units) in growth {
-            // A box that came from counted stock has left it with the right units and cost.
-            let Some((receipt, goods)) = receipt.as_ref().and_then(|it| Some((it, self.receipts.get_mut(it)?))) else {
-                postings.push(Posting::Correction(*units, self.account.change(*units)));
-                continue;
-            };
-            if let Some(old) = self.old_contents.remove(receipt) {
-                let all = goods.units * signed(self.contents.size()) / signed(old.size());
-                *goods = Holding { units: all, cost: goods.value().map(|amount| UnitValue::of_amount(amount, all)) };
-            }
-            postings.push(Posting::Correction(*units, self.account.amend(receipt, *units, goods.cost)));
-        }
-        postings
     }
 
     /// Books a dispensing or a reversal. Returns the sale, and its difference from the average.

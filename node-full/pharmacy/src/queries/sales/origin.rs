@@ -10,15 +10,11 @@ use crate::domain::{
     },
     stock::{
         counted::service::{corrections::Correction, journal, restatement::SHIFTS},
-        inventory::{
-            service::book::{CardRow, contents::PastContents},
-            types::balance::StockFlows,
-        },
+        inventory::{service::book::CardRow, types::balance::StockFlows},
         notes::MovementNote,
     },
     trade::service::orders,
 };
-use crate::workflows::recalls::service::journeys::Journeys;
 use medproof_core::{
     hash::Digest,
     identity::{Lot, PackId},
@@ -29,8 +25,8 @@ use medproof_platform::{
     api::{names, problem::Problem},
     history,
 };
-use medproof_rules::body::{Act, PackSizeCorrection, TradeId, number};
-use std::collections::{BTreeMap, BTreeSet};
+use medproof_rules::body::{Act, TradeId, number};
+use std::collections::BTreeSet;
 
 /// The meaning of a movement for the costs.
 pub(super) enum Origin {
@@ -41,8 +37,6 @@ pub(super) enum Origin {
     Amendment(ReceivedBatch),
     /// Packs that were recorded by mistake are taken back from these receipts.
     TakeBack(Vec<(ReceivedBatch, PackId)>),
-    /// Packs have another size, which adds these units to each receipt.
-    Resize(BTreeMap<Option<ReceivedBatch>, i64>),
     /// A correction reverses an earlier adjustment.
     ReversedAdjustment,
     /// Units move between two batches that were taken for each other.
@@ -68,10 +62,7 @@ impl OriginReader<'_> {
     pub(super) fn read(&self, flows: StockFlows) -> Result<Origin, Problem> {
         match position(self.row) {
             Position::Journal(number) => self.of_entry(number, flows),
-            // A corrected size changes no units if a stocktake has already done so.
-            Position::Log(index) if flows.received > 0 || flows.adjusted != 0 || self.row.movements.is_empty() => {
-                self.of_event(LeafIndex(index), flows)
-            }
+            Position::Log(index) if flows.received > 0 || flows.adjusted < 0 => self.of_event(LeafIndex(index), flows),
             Position::Log(_) => Ok(Origin::Other),
         }
     }
@@ -112,7 +103,6 @@ impl OriginReader<'_> {
                 }
                 Origin::TakeBack(packs)
             }
-            Act::PackSizeCorrect(fields) => Origin::Resize(self.growth(&fields, at)?),
             _ if flows.received <= 0 => Origin::Other,
             Act::PackLotCorrect(fields) => {
                 let pack = fields.items.packs.iter().map(|item| &item.pack).find(is_of_row);
@@ -121,29 +111,6 @@ impl OriginReader<'_> {
             }
             _ => self.purchase_at(at)?.map_or(Origin::Other, Origin::Purchase),
         })
-    }
-
-    /// Sums the units that a corrected size adds to each receipt. The packs of one such event share their row.
-    fn growth(
-        &self,
-        fields: &PackSizeCorrection,
-        at: LeafIndex,
-    ) -> Result<BTreeMap<Option<ReceivedBatch>, i64>, Problem> {
-        let index = self.books.book.index();
-        let (mut journeys, mut past) = (Journeys::new(&index), PastContents::default());
-        let (mut receipts, mut growth) = (BTreeMap::new(), BTreeMap::new());
-        for pack in fields.items.packs.iter().map(|item| &item.pack) {
-            let events = journeys.events(&index.paths().pack(pack))?;
-            let arrival =
-                events.iter().rfind(|(it, kind)| *it < at && matches!(*kind, number::PACK_RECORD | number::RECEIVE));
-            let Some((arrival, _)) = arrival else { continue };
-            if !receipts.contains_key(arrival) {
-                receipts.insert(*arrival, self.purchase_at(*arrival)?.and_then(|it| it.receipt));
-            }
-            let units = i64::from(fields.size.get()) - i64::from(past.read(&index, pack, at)?.0);
-            *growth.entry(receipts.get(arrival).cloned().flatten()).or_default() += units;
-        }
-        Ok(growth)
     }
 
     /// Finds the purchase that last recorded a pack before this row.

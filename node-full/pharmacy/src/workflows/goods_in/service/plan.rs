@@ -206,7 +206,7 @@ pub(super) struct LineFacts {
     /// Whether it is a member's pack that has been outside the network.
     is_from_outside: bool,
     /// Whether one of its serials has been reported.
-    is_suspect: bool,
+    pub(super) is_suspect: bool,
 }
 
 impl Planner<'_> {
@@ -327,7 +327,7 @@ impl Planner<'_> {
         let goods = planned.goods.insert(goods);
         (planned.medicine, planned.warning) = (self.known_medicine(&goods.product)?, None);
         let registered = goods.pack().map(|pack| self.registered_pack(pack, goods)).transpose()?.flatten();
-        self.recognise_box(goods)?;
+        self.recognise_box(goods, registered.is_some())?;
         let same_as = self.same_as(&goods.product)?;
         let dated = self.complete_expiry(goods, same_as.as_ref());
         if let Some(lot) = &goods.lot {

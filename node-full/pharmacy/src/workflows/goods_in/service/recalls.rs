@@ -31,10 +31,13 @@ pub(super) struct RecallCache {
 }
 
 impl Planner<'_> {
-    /// Refuses a suspect or recalled box, and gives a box the batch that it was scanned with before.
-    pub(super) fn recognise_box(&mut self, goods: &mut Goods) -> Result<(), Problem> {
+    /// Refuses a suspect or recalled box, and gives a box the batch that it was scanned with before. A suspect that the
+    /// ledger has on its way to the member `is_expected`: it is received, and then quarantined.
+    pub(super) fn recognise_box(&mut self, goods: &mut Goods, is_expected: bool) -> Result<(), Problem> {
         let Some(pack) = goods.pack().or_else(|| goods.sample.clone()) else { return Ok(()) };
-        if boxes::is_suspect(&self.index, self.member, &pack)? {
+        if is_expected {
+            self.current.is_suspect |= boxes::is_under_suspicion(&self.index, self.member, &pack)?;
+        } else if boxes::is_suspect(&self.index, self.member, &pack)? {
             return Err(Problem::new(Code::NodeStockSuspect));
         }
         if !self.recalls.serials.contains_key(&pack.product) {

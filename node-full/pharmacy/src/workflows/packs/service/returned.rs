@@ -1,7 +1,8 @@
-//! Quarantines packs that a customer has returned as faulty, once their receipt is on the ledger.
+//! Quarantines packs that a customer has returned as faulty, or that their receiver has confirmed as suspect, once their receipt is on the ledger.
 
 use crate::domain::{
     restrictions::{
+        boxes,
         holds::{self, Hold},
         usability::{Restriction, Usability},
     },
@@ -85,7 +86,10 @@ impl Projection for ReturnInspection<'_> {
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> NodeResult {
         let event = history::event_at(index, LeafIndex(position))?;
         let member = if let Act::Return(it) = history::act_of(&event)? { it.consignee } else { event.head().member };
-        if self.0.node.author().members().contains(&member) && !faulty_packs(index, LeafIndex(position))?.is_empty() {
+        let at = LeafIndex(position);
+        if self.0.node.author().members().contains(&member)
+            && !(faulty_packs(index, at)?.is_empty() && suspect_packs(index, member, at)?.is_empty())
+        {
             Self::PENDING.insert(tx, &position, &member)?;
         }
         Ok(())
@@ -104,13 +108,28 @@ impl Job for ReturnInspection<'_> {
     }
 
     async fn advance(&self, position: &u64, member: &MemberId) -> Result<Option<()>, Problem> {
-        let packs = block_in_place(|| faulty_packs(&LedgerIndex::new(&self.0.node.view()), LeafIndex(*position)))?;
+        let at = LeafIndex(*position);
+        let suspect = block_in_place(|| suspect_packs(&LedgerIndex::new(&self.0.node.view()), *member, at))?;
+        let faulty = block_in_place(|| faulty_packs(&LedgerIndex::new(&self.0.node.view()), at))?;
         let mut is_done = true;
-        for chunk in packs.chunks(holds::BATCH_SIZE) {
-            is_done &= holds::quarantine(self.0, *member, chunk, Hold::Contract).await?;
+        for (packs, hold) in [(suspect, Hold::Suspect), (faulty, Hold::Contract)] {
+            for chunk in packs.chunks(holds::BATCH_SIZE) {
+                is_done &= holds::quarantine(self.0, *member, chunk, hold).await?;
+            }
         }
         Ok(is_done.then_some(()))
     }
+}
+
+/// Lists the packs that arrive with the event `at`, and that a confirmed alert of `member` blocks.
+fn suspect_packs(index: &LedgerIndex<'_>, member: MemberId, at: LeafIndex) -> NodeResult<Vec<PackId>> {
+    let mut suspect = Vec::new();
+    if boxes::has_suspects(index, member)? {
+        for pack in history::packs_at(index, items::affected_by(&history::act_at(index, at)?), at)? {
+            suspect.extend(boxes::is_suspect(index, member, &pack)?.then_some(pack));
+        }
+    }
+    Ok(suspect)
 }
 
 /// Lists the faulty packs that arrive with the event `at`, except those that staff have released since. An opened pack

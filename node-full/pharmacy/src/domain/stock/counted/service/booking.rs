@@ -11,6 +11,7 @@ use super::{
 use crate::domain::{
     restrictions::{
         boxes,
+        stock_holds::StoredHold,
         usability::{Purpose, Usability},
     },
     stock::{
@@ -336,11 +337,14 @@ fn remove(
     append_lines(journal, lines, |journal, batch, line| {
         let stock = journal.stock(batch, line.site)?;
         let units = leaving(stock, line, late)?;
+        let faulty = |holds: &[(StoredHold, u64)]| {
+            holds.iter().filter(|(hold, _)| hold.reason.is_fault()).map(|(_, units)| units).sum::<u64>()
+        };
+        let is_all_faulty = late.is_none() && faulty(&journal.holds_at(batch, line.site)?) >= stock.units;
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
-        let was_held = line.hold.is_some() || (late.is_none() && stock.held >= stock.units);
-        if kind == EntryKind::SupplierReturn && was_held {
+        if kind == EntryKind::SupplierReturn && (is_all_faulty || faulty(&holds) > 0) {
             HELD_RETURNS.insert(journal.tx, &(journal.booking.member, number), &())?;
         }
         journal.note_returned(&holds, number)
@@ -379,5 +383,5 @@ pub fn text(name: &str, text: Option<&str>) -> Result<Option<String>, Problem> {
 
 const MAX_TEXT_CHARS: usize = 200;
 
-/// The entries that have returned goods from a hold, so that the supplier knows of a fault.
+/// The entries that have returned goods from a hold for a fault, so that the supplier does not sell them again.
 pub(crate) const HELD_RETURNS: Table<(MemberId, u64), ()> = Table::new("stock-held-return");
