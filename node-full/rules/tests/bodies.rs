@@ -198,12 +198,7 @@ fn samples() -> Vec<EventBody> {
         Act::PackRegister(PackRegister { product: product(1), lot, quantity, serials }),
         Act::PackAlias(PackAlias { aliases }),
         Act::PackLotCorrect(PackLotCorrection { lot: lot_name("L2"), items: packs(holder) }),
-        Act::PackSizeCorrect(PackSizeCorrection {
-            size: quantity,
-            before: quantity,
-            after: quantity,
-            items: packs(holder),
-        }),
+        Act::PackSizeCorrect(PackSizeCorrection { size: quantity, before: quantity, after: 0, items: packs(holder) }),
         Act::Aggregate(AggregationBody { unit: unit(5, 1), unit_salt: None, items: items(holder) }),
         Act::Aggregate(AggregationBody { unit: unit(5, 1), unit_salt: loose(5), items: items(holder) }),
         Act::Disaggregate(DisaggregationBody { unit: unit(5, 1), unit_salt: salt(5), items: inside }),

@@ -128,8 +128,8 @@ fn a_pack_moves_into_a_recalled_lot_but_not_out_of_one() {
 
 #[test]
 fn only_the_holder_of_a_recorded_pack_corrects_its_size_and_only_once() {
-    let resize = |ledger: &TestLedger, units: [u16; 3]| {
-        let [size, before, after] = units.map(|it| it.try_into().unwrap());
+    let resize = |ledger: &TestLedger, [size, before, after]: [u16; 3]| {
+        let [size, before] = [size, before].map(|it| it.try_into().unwrap());
         Act::PackSizeCorrect(PackSizeCorrection { size, before, after, items: ledger.held(&["S1"]) })
     };
     let mut ledger = ledger();
@@ -145,7 +145,7 @@ fn only_the_holder_of_a_recorded_pack_corrects_its_size_and_only_once() {
     assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [50, 90, 51])), "rules.event.body");
     ledger.apply_ok(HOSPITAL, resize(&ledger, [50, 90, 41]));
     assert_eq!(ledger.pack("S1").quantity_left, 41);
-    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
+    ledger.apply_ok(HOSPITAL, resize(&ledger, [9, 41, 0]));
     assert_eq!(ledger.refusal_code(HOSPITAL, resize(&ledger, [50, 41, 50])), "rules.state.dispensed-pack");
     ledger.check_chains();
 

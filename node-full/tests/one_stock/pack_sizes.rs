@@ -7,7 +7,7 @@ use super::{
     prescriptions::{DISPENSE, with},
     tablets, trace_code,
 };
-use crate::{jobs::unlimited, test_node::TestNode};
+use crate::{jobs::unlimited, stock_balance::fields, test_node::TestNode};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ async fn buy(staff: Staff<'_>, size: u16, is_counted: bool) {
     let medicine = with(tablets("Examplol"), "pack_size", format!("{size} tablets"));
     let line = json!({ "lot": "A1", "expiry": calendar::expiry_date(), "medicine": medicine });
     let lines = if is_counted {
-        vec![with(with(line, "product", product()), "quantity", 3)]
+        vec![with(with(with(line, "code", code(1)), "without_serials", true), "quantity", 3)]
     } else {
         Vec::from_iter((1..=3).map(|serial| with(line.clone(), "code", code(serial))))
     };
@@ -63,12 +63,6 @@ async fn count(staff: Staff<'_>, [left, size]: [u16; 2], is_counted: bool) {
     staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Monthly" })).await;
 }
 
-/// Returns the amounts of purchases, losses and closing stock.
-async fn amounts(staff: Staff<'_>) -> [String; 3] {
-    let all = staff.amounts().await;
-    [1, 3, 4].map(|at| all.split(' ').nth(at).unwrap().to_owned())
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn a_conversion_and_a_count_give_the_same_books_in_either_order() {
     for (typed, is_counted, counts_first) in
@@ -90,13 +84,13 @@ async fn a_conversion_and_a_count_give_the_same_books_in_either_order() {
         }
         count(staff, [16, 20], is_counted).await;
         assert_eq!(staff.balanced_units(&product()).await, 56, "{case}");
-        assert_eq!(amounts(staff).await, ["30", "0", "28"], "{case}");
+        assert_eq!(staff.amounts().await, "0 30 2 0 28 4", "{case}");
         assert!(staff.tasks().await.is_empty(), "{case}");
         for (serial, units) in [(1, 16), (2, 20)] {
             assert_eq!(give(staff, DISPENSE, serial, None).await["quantity"]["value"], units, "{case}");
         }
         assert_eq!(staff.balanced_units(&product()).await, 20, "{case}");
-        assert_eq!(amounts(staff).await, ["30", "0", "10"], "{case}");
+        assert_eq!(staff.amounts().await, "0 30 20 0 10 40", "{case}");
     }
 }
 
@@ -117,7 +111,61 @@ async fn a_conversion_keeps_earlier_months_and_reaches_held_packs() {
     assert_eq!([staff.balanced_units(&product()).await, staff.units(&product(), "usable").await], [40, 20]);
     assert_eq!(staff.amounts().await, "0 30 10 0 20 20");
     staff.post("/v1/goods-in/1/correct", json!({ "lines": [{ "line": 1, "price": "12" }], "reason": "Typo" })).await;
-    assert_eq!(amounts(staff).await, ["36", "0", "24"]);
+    assert_eq!(staff.amounts().await, "0 36 10 0 24 20");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_that_was_used_up_is_empty_after_its_conversion() {
+    for (is_counted, is_held) in [(false, false), (true, false), (false, true)] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        buy(staff, 40, is_counted).await;
+        give(staff, DISPENSE, 1, Some(12)).await;
+        let last = give(staff, DISPENSE, 1, Some(8)).await;
+        if is_held {
+            staff.post("/v1/packs/quarantine", json!([code(1)])).await;
+        }
+        correct_size(staff, 20).await;
+        convert(staff).await;
+        assert_eq!((staff.balanced_units(&product()).await, staff.amounts().await.as_str()), (40, "0 30 10 0 20 20"));
+        staff.refusal(DISPENSE, json!({ "patient": staff.patient().await, "code": code(1), "amount": 1 })).await;
+        assert_eq!(staff.get("/v1/packs/opened").await["opened"], json!([]));
+        if !is_held {
+            wait(&node, 1);
+            staff.post("/v1/dispensings/undo", json!({ "dispensing": last["id"], "code": code(1) })).await;
+            assert_eq!(
+                (staff.balanced_units(&product()).await, staff.amounts().await.as_str()),
+                (48, "0 30 6 0 24 12")
+            );
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_has_left_whole_stays_one_box() {
+    for (typed, is_counted, is_undone) in
+        [10, 40].into_iter().flat_map(|it| [(it, false, false), (it, false, true), (it, true, false), (it, true, true)])
+    {
+        let case = format!("{typed} {is_counted} {is_undone}");
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        buy(staff, typed, is_counted).await;
+        let given = give(staff, DISPENSE, 1, None).await;
+        correct_size(staff, 20).await;
+        assert_eq!(staff.amounts().await, "0 30 10 0 20 20", "{case}");
+        convert(staff).await;
+        give(staff, DISPENSE, 2, Some(4)).await;
+        assert_eq!(staff.amounts().await, "0 30 12 0 18 24", "{case}");
+        let sales = fields(&staff.get("/v1/sales?from=2020-01-01").await["lines"], &["amount", "is_split"]).to_string();
+        assert!(sales.contains(r#"["20.00",false]"#) && sales.contains(r#"["4.00",true]"#), "{case} {sales}");
+        wait(&node, 1);
+        let path = if is_undone { "/v1/dispensings/undo" } else { "/v1/dispensings/return" };
+        staff.post(path, json!({ "dispensing": given["id"], "code": code(1) })).await;
+        assert_eq!(staff.amounts().await, "0 30 2 0 28 4", "{case}");
+        assert_eq!(staff.tasks().await.contains(&json!("pack-size-differs")), is_undone, "{case}");
+        convert(staff).await;
+        assert_eq!((staff.balanced_units(&product()).await, staff.amounts().await.as_str()), (56, "0 30 2 0 28 4"));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

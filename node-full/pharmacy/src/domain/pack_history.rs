@@ -204,7 +204,7 @@ impl<'a> HistoryReader<'a> {
                 }
                 number::PACK_SIZE_CORRECT => {
                     if let Act::PackSizeCorrect(fields) = &self.event(*index)?.act {
-                        taken = i64::from(fields.size.get()) - i64::from(fields.after.get());
+                        taken = i64::from(fields.size.get()) - i64::from(fields.after);
                     }
                     registration = Some(*index);
                     history.undoable = None;

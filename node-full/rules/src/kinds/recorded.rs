@@ -68,8 +68,8 @@ fields! {
         size: NonZeroU16,
         /// The units that the ledger has in each pack.
         before: NonZeroU16,
-        /// The units that are really in each pack.
-        after: NonZeroU16,
+        /// The units that are really in each pack. An opened one may turn out to be empty.
+        after: u16,
         /// The packs.
         items: EventItems,
     }
@@ -177,10 +177,17 @@ pub(crate) fn correct_size(
             _ => return item.refuse_state(State::InTransit),
         };
         require(item.quantity() == fields.before.get(), Rule::QuantityShort)?;
-        require(fields.after == fields.size || (is_opened && fields.after < fields.size), Rule::EventBody)?;
-        item.set_quantity(fields.after.get());
-        // An undo would restore the units of the old size.
-        item.prior = item.prior.filter(|prior| matches!(prior, leaf::PriorState::Held { .. }));
+        require(fields.after == fields.size.get() || (is_opened && fields.after < fields.size.get()), Rule::EventBody)?;
+        item.set_quantity(fields.after);
+        match &mut item.prior {
+            Some(leaf::PriorState::Held { state, .. }) if fields.after == 0 => *state = State::Dispensed.into(),
+            Some(leaf::PriorState::Held { .. }) => {}
+            // An undo would restore the units of the old size.
+            prior => *prior = None,
+        }
+        if fields.after == 0 && item.prior.is_none() {
+            item.set_state(State::Dispensed, context.today);
+        }
         Ok(())
     })
 }

@@ -80,7 +80,7 @@ fn add_medicine(
     let (mut seen, mut expiries) = (BTreeSet::new(), BTreeMap::new());
     MedicineHistory::until_opening(books, medicine)?.replay(&mut |_, prices, posting| {
         let Posting::Sale(movement, _, cost) = posting else { return Ok(()) };
-        let (row, contents) = (&movement.row, movement.contents);
+        let (row, contents) = (&movement.row, movement.size.contents);
         // An event has a row for each location, but the packs of a batch are read together.
         if row.key.is_serialised && !seen.insert((row.position, row.key.product.clone(), row.key.lot.clone())) {
             return Ok(());

@@ -56,7 +56,14 @@ pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
 
 /// Lists the handovers of a movement. For an event, these are all of its batch, at any location.
 pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> {
-    of_row(&books.book, books.member, &movement.row, movement.flows.dispensed)
+    let Movement { row, size, .. } = movement;
+    let mut handovers = of_row(&books.book, books.member, row, movement.flows.dispensed)?;
+    // The dispensing that empties a pack of an earlier size has the difference.
+    for it in handovers.iter_mut().filter(|_| size.is_resized) {
+        let lacking = size.lacking(books, it.pack.as_slice(), LeafIndex(row.position))?;
+        it.units += row.movements.packs.dispensed.signum() * lacking;
+    }
+    Ok(handovers)
 }
 
 /// Like [`read`], for a row of the stock card that dispensed `units`.

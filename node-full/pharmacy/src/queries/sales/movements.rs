@@ -9,6 +9,7 @@ use super::{
     holding::{Amount, Holding, difference},
     origin::{Origin, OriginReader, Purchase},
     removals::{Removal, RemovalKind},
+    resized::LineSize,
     types::SaleKind,
 };
 use crate::domain::{
@@ -69,7 +70,7 @@ pub(super) struct MedicineHistory<'a> {
     books: &'a Books,
     costs: EnteredCosts,
     prices: BTreeMap<ProductCode, PriceHistory>,
-    contents: BTreeMap<StockKey, PackContents>,
+    sizes: BTreeMap<StockKey, LineSize>,
     pub(super) batches: BTreeMap<BatchKey, Batch>,
     /// The movements, oldest last.
     movements: Vec<Movement>,
@@ -101,7 +102,7 @@ pub(super) struct Batch {
 /// One row of the stock card.
 pub(super) struct Movement {
     pub(super) row: CardRow,
-    pub(super) contents: PackContents,
+    pub(super) size: LineSize,
     /// The base units, without moves between locations and without `removals`.
     pub(super) flows: StockFlows,
     removals: Vec<Removal>,
@@ -181,21 +182,36 @@ impl<'a> MedicineHistory<'a> {
     pub(super) fn until_opening(books: &'a Books, medicine: &ProductCode) -> Result<Self, Problem> {
         let codes = books.links.products(medicine);
         let costs = EnteredCosts::read(&books.book.index(), books.member, &codes, &books.currency)?;
-        let (prices, contents, batches, movements, corrected, taken_back) = Default::default();
-        let mut history =
-            Self { books, costs, prices, contents, batches, movements, applied: 0, corrected, taken_back };
+        let (prices, sizes, batches, movements, corrected, taken_back) = Default::default();
+        let mut history = Self { books, costs, prices, sizes, batches, movements, applied: 0, corrected, taken_back };
         for code in &codes {
             history.prices.insert(
                 code.clone(),
                 PriceHistory::read(&books.book.index(), books.member, &books.links.products(code))?,
             );
         }
-        for (key, units) in books.medicines.get(medicine).into_iter().flatten() {
-            history.batch(key)?.account.holding.units += units;
-        }
+        history.add_closing_stock(medicine)?;
         history.read_back(&codes)?;
         history.replay_before(books.times.start, &mut |_, _, _| Ok(()))?;
         Ok(history)
+    }
+
+    fn add_closing_stock(&mut self, medicine: &ProductCode) -> Result<(), Problem> {
+        let books = self.books;
+        let mut resized = BTreeSet::new();
+        for (key, units) in books.medicines.get(medicine).into_iter().flatten() {
+            self.batch(key)?.account.holding.units += units;
+            let size = self.size(key)?;
+            if size.is_resized && resized.insert((&key.product, &key.lot)) {
+                for row in books.book.card_before(&key.product, books.times.end) {
+                    let row = row?;
+                    if row.key.is_serialised && row.key.lot == key.lot {
+                        self.batch(key)?.account.holding.units += size.differences(books, &row)?.net();
+                    }
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Replays the period.
@@ -212,7 +228,7 @@ impl<'a> MedicineHistory<'a> {
     }
 
     fn apply(&mut self, movement: &Movement, post: &mut Post<'_>) -> Result<(), Problem> {
-        let key = batch_key(&movement.row.key, movement.contents);
+        let key = batch_key(&movement.row.key, movement.size.contents);
         let Some(batch) = self.batches.get_mut(&key) else { return Ok(()) };
         let prices = self.prices.get(&movement.row.key.product);
         let mut post = |posting| post(&key, prices, posting);
@@ -223,7 +239,7 @@ impl<'a> MedicineHistory<'a> {
                 RemovalKind::Return => Posting::Return(*units, amount),
                 RemovalKind::Sale(price) => Posting::Shipment(*units, amount, price),
                 RemovalKind::OutsideSale => {
-                    Posting::Shipment(*units, amount, self.books.price(prices, *left_at, movement.contents)?)
+                    Posting::Shipment(*units, amount, self.books.price(prices, *left_at, movement.size.contents)?)
                 }
             })?;
             post(Posting::Correction(0, correction))?;
@@ -331,7 +347,7 @@ impl<'a> MedicineHistory<'a> {
                 if self.batches.values().all(|batch| !batch.needs_history) {
                     return Ok(());
                 }
-                let key = batch_key(&row.key, self.contents(&row.key)?);
+                let key = batch_key(&row.key, self.size(&row.key)?.contents);
                 if self.batches.get(&key).is_none_or(|batch| !batch.needs_history) {
                     continue;
                 }
@@ -341,10 +357,10 @@ impl<'a> MedicineHistory<'a> {
     }
 
     fn take_back(&mut self, row: CardRow) -> Result<(), Problem> {
-        let contents = self.contents(&row.key)?;
-        let mut flows = StockFlows { moved_in: 0, moved_out: 0, ..row.movements.units(&row.key, contents) };
+        let size = self.size(&row.key)?;
+        let mut flows = size.flows(self.books, &row)?;
         let change = flows.net();
-        let reader = OriginReader { books: self.books, costs: &self.costs, row: &row, contents };
+        let reader = OriginReader { books: self.books, costs: &self.costs, row: &row, contents: size.contents };
         let removals = reader.take_removals(&mut flows)?;
         let origin = reader.read(flows)?;
         let batch = self.batch(&row.key)?;
@@ -355,12 +371,12 @@ impl<'a> MedicineHistory<'a> {
         }
         batch.needs_history =
             !matches!(origin, Origin::Purchase(_)) || batch.account.holding.units != 0 || !batch.restored.is_empty();
-        self.movements.push(Movement { row, contents, flows, removals, origin });
+        self.movements.push(Movement { row, size, flows, removals, origin });
         Ok(())
     }
 
     fn batch(&mut self, key: &StockKey) -> Result<&mut Batch, Problem> {
-        let contents = self.contents(key)?;
+        let contents = self.size(key)?.contents;
         let late = self.costs.of_batch(&key.lot.as_str().to_ascii_uppercase(), None, None);
         let cost = late.and_then(|price| price.unit_value(contents, &self.books.currency));
         let new = || Batch {
@@ -376,10 +392,10 @@ impl<'a> MedicineHistory<'a> {
         Ok(self.batches.entry(batch_key(key, contents)).or_insert_with(new))
     }
 
-    fn contents(&mut self, key: &StockKey) -> Result<PackContents, Problem> {
-        Ok(match self.contents.entry(key.clone()) {
+    fn size(&mut self, key: &StockKey) -> Result<LineSize, Problem> {
+        Ok(match self.sizes.entry(key.clone()) {
             Entry::Occupied(known) => *known.get(),
-            Entry::Vacant(new) => *new.insert(self.books.book.contents(key)?),
+            Entry::Vacant(new) => *new.insert(LineSize::of(self.books, key)?),
         })
     }
 }

@@ -62,7 +62,7 @@ impl OriginReader<'_> {
     pub(super) fn read(&self, flows: StockFlows) -> Result<Origin, Problem> {
         match position(self.row) {
             Position::Journal(number) => self.of_entry(number, flows),
-            Position::Log(index) if flows.received > 0 || flows.adjusted < 0 => self.of_event(LeafIndex(index), flows),
+            Position::Log(index) if flows.received > 0 || flows.adjusted != 0 => self.of_event(LeafIndex(index), flows),
             Position::Log(_) => Ok(Origin::Other),
         }
     }
@@ -103,6 +103,8 @@ impl OriginReader<'_> {
                 }
                 Origin::TakeBack(packs)
             }
+            // Only the units that a stocktake has missed are left of it.
+            Act::PackSizeCorrect(_) => Origin::ReversedAdjustment,
             _ if flows.received <= 0 => Origin::Other,
             Act::PackLotCorrect(fields) => {
                 let pack = fields.items.packs.iter().map(|item| &item.pack).find(is_of_row);

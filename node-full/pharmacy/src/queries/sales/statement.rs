@@ -139,7 +139,7 @@ fn figures(
             Posting::Loss(units, amount) => row.losses.subtract(units, amount),
             Posting::Shipment(units, amount, price) => sell(-units, amount, price),
             Posting::Sale(movement, amount, _) => {
-                let price = books.price(prices, handovers::sold_at(books, movement)?, movement.contents)?;
+                let price = books.price(prices, handovers::sold_at(books, movement)?, movement.size.contents)?;
                 sell(movement.flows.dispensed, amount, price);
             }
         }

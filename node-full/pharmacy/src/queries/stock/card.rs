@@ -5,7 +5,7 @@ use crate::{
     domain::{
         controlled,
         medicines::{
-            service::{corrections::canonical, links},
+            service::{corrections::canonical, links, own},
             types::quantity::PackContents,
         },
         prices::costs::RECEIPT_OF_ENTRY,
@@ -46,7 +46,7 @@ use medproof_ledger::{
     node::Node,
 };
 use medproof_platform::{
-    api::{page::Page, problem::Problem},
+    api::{names, page::Page, problem::Problem},
     countersigner, history,
     submit::actor::RequestActor,
 };
@@ -114,11 +114,11 @@ pub(super) fn movements(
             reversal: None,
             removal: is_reversible(book, member, &row, flows)?.then_some(row.position),
             time_ms: row.time.0,
-            kind: if origin.is_correction { "batch_corrected" } else { kind(flows) }.to_owned(),
+            kind: kind(flows, &origin).to_owned(),
             product: product_text(&row.key.product),
             lot: row.key.lot.as_str().to_owned(),
             ward: row.key.location.ward(),
-            change: contents.quantity(flows.net()),
+            change: contents.quantity(flows.net() - origin.rebooked),
             line_balance: contents.quantity(balance),
             balance: has_one_unit
                 .then(|| contents.quantity(total))
@@ -182,6 +182,8 @@ struct Origin {
     countersigner: Option<String>,
     papers: Vec<String>,
     is_correction: bool,
+    /// The base units that the counted stock has lost with it, in an entry that the card leaves out.
+    rebooked: i64,
 }
 
 /// Returns the origin of a row, or `None` if it only rebooks stock that stays where it is.
@@ -200,7 +202,13 @@ fn origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Or
 fn entry_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Option<Origin>, Problem> {
     let JournalEntry { kind, staff, countersigner, details, .. } = journal::entry(book.rows(), member, row.position)?;
     if let Some((_, reason)) = RESTATEMENTS.get(book.rows(), &(member, row.position))? {
-        return Ok(Some(Origin { staff: Some(staff), countersigner, papers: vec![reason], is_correction: true }));
+        return Ok(Some(Origin {
+            staff: Some(staff),
+            countersigner,
+            papers: vec![reason],
+            is_correction: true,
+            rebooked: 0,
+        }));
     }
     let is_correction = kind == EntryKind::Undo && details.reason.is_some();
     if kind == EntryKind::Receipt && details.serial.is_some() {
@@ -214,13 +222,14 @@ fn entry_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
             countersigner,
             papers: Vec::from_iter(details.serial),
             is_correction,
+            rebooked: 0,
         }));
     }
     let papers = [details.supplier, details.delivery_note, details.reason, details.serial].into_iter().flatten();
     let receipt =
         if kind == EntryKind::Receipt { RECEIPT_OF_ENTRY.get(book.rows(), &(member, row.position))? } else { None };
     let papers = with_supplier(book, member, receipt, papers.collect())?;
-    Ok(Some(Origin { staff: Some(staff), countersigner, papers, is_correction }))
+    Ok(Some(Origin { staff: Some(staff), countersigner, papers, is_correction, rebooked: 0 }))
 }
 
 /// Returns the entry that took a box from counted stock that is now another medicine's. Otherwise that step changes
@@ -230,6 +239,14 @@ fn unlinked_entry(book: &StockBook, member: MemberId, pack: PackId) -> Result<Op
     let Some(number) = BOX_ENTRIES.get(book.rows(), &key)? else { return Ok(None) };
     let first = Correction::root(book.rows(), member, number)?;
     Ok(scanned_boxes::if_unlinked(&book.index(), &key, first)?.map(|entry| entry.number))
+}
+
+/// Returns the pack size of the counted batch that a box has left.
+fn counted_size(book: &StockBook, member: MemberId, pack: PackId) -> Result<Option<u64>, Problem> {
+    let Some(number) = BOX_ENTRIES.get(book.rows(), &(member, pack))? else { return Ok(None) };
+    let entry = journal::entry(book.rows(), member, number)?;
+    let batch = (member, names::product(&entry.product)?, names::lot(&entry.lot)?);
+    Ok(Some(own::batch_contents(book.rows(), &book.index(), &batch)?.size()))
 }
 
 /// Adds the corrected supplier to the papers of a receipt.
@@ -250,16 +267,22 @@ fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
     if is_correction && row.movements.packs.net() == 0 {
         return Ok(None);
     }
+    let mut rebooked = 0;
     let papers = match MovementNote::find(book.rows(), member, &body.idempotency)? {
         Some(MovementNote::Identification) => {
             let Act::PackRecord(record) = &body.act else { return Ok(None) };
             let [serial] = record.serials.as_slice() else { return Ok(None) };
-            if unlinked_entry(book, member, PackId { product: record.product.clone(), serial: serial.clone() })?
-                .is_none()
-            {
-                return Ok(None);
+            let pack = PackId { product: record.product.clone(), serial: serial.clone() };
+            let mut papers = vec![serial.as_str().to_owned()];
+            if unlinked_entry(book, member, pack.clone())?.is_none() {
+                // The counted stock has another pack size by now, so the two sides no longer cancel out.
+                let size = u64::from(record.quantity.get());
+                let counted = counted_size(book, member, pack)?.filter(|it| *it != size && size.min(*it) > 1);
+                let Some(counted) = counted else { return Ok(None) };
+                papers.push(format!("×{counted} → ×{size}"));
+                rebooked = signed(counted);
             }
-            vec![serial.as_str().to_owned()]
+            papers
         }
         Some(MovementNote::Document(papers)) => papers,
         Some(MovementNote::Receipt(mut papers, id)) => {
@@ -273,11 +296,13 @@ fn event_origin(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Opt
     };
     let staff = RequestActor::find(book.rows(), member, &body.idempotency)?.map(|actor| actor.subject);
     let countersigner = countersigner::find(book.rows(), member, &body.idempotency)?;
-    Ok(Some(Origin { staff, countersigner, papers, is_correction }))
+    Ok(Some(Origin { staff, countersigner, papers, is_correction, rebooked }))
 }
 
-fn kind(flows: StockFlows) -> &'static str {
+fn kind(flows: StockFlows, origin: &Origin) -> &'static str {
     let columns = [
+        ("batch_corrected", origin.is_correction.into()),
+        ("adjusted", origin.rebooked),
         ("received", flows.received),
         ("moved_in", flows.moved_in),
         ("moved_out", flows.moved_out),

@@ -180,13 +180,12 @@ fn uncertain_stock(book: &StockBook, member: MemberId) -> Result<Vec<StockTask>,
         let booked = sizes.filter(|(booked, stated)| booked != stated).map(|(booked, _)| booked.to_string());
         found.extend(booked.is_some().then_some((TaskKind::PackSizeDiffers, key.product, key.lot, booked)));
     }
-    let resized = book.past_sizes()?;
     let recorded = book.totals()?.into_iter().filter(|(key, _)| key.is_serialised);
     for ((product, lot), key) in
         BTreeMap::from_iter(recorded.map(|(key, _)| ((key.product.clone(), key.lot.clone()), key)))
     {
         if book.contents(&key)?.per_pack != own::contents(&index, member, &product)?.per_pack
-            || resized.contains_key(&(product.clone(), lot.clone()))
+            || book.is_resized(&product, &lot)?
         {
             let change = recorded_size::changes(book, member, (&product, &lot))?.into_keys().next();
             found.extend(change.map(|it| (TaskKind::PackSizeDiffers, product, lot, Some(it.old_size.to_string()))));

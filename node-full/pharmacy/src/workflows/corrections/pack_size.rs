@@ -72,7 +72,11 @@ fn convert_counted(
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
         let booked = own::batch_contents(journal.tx, &index, &batch.key(member))?.size();
-        if !is_counted || booked == contents.size() {
+        if !is_counted {
+            // Units that come back from its packs later are counted in this size.
+            return Ok(own::set_pack_size(journal.tx, &batch.key(member), size)?);
+        }
+        if booked == contents.size() {
             return Ok(());
         }
         let entries = journal.convert(&batch, size, &format!("×{booked} → ×{size} · {reason}"))?;

@@ -33,7 +33,7 @@ pub(crate) struct SizeChange {
     pub(crate) old_size: u16,
     size: NonZeroU16,
     before: NonZeroU16,
-    after: NonZeroU16,
+    after: u16,
 }
 
 /// The packs of each change.
@@ -63,7 +63,8 @@ pub(crate) fn changes(
         let missed = book.unexplained_units(&pack, 0)?.counted.saturating_sub(given);
         let explained = old_size.saturating_sub(size.get()).min(u16::try_from(missed).unwrap_or(u16::MAX));
         let taken = old_size.saturating_sub(left).saturating_sub(explained);
-        if let Some((before, after)) = NonZeroU16::new(left).zip(NonZeroU16::new(size.get().saturating_sub(taken))) {
+        let after = size.get().saturating_sub(taken);
+        if let Some(before) = NonZeroU16::new(left) {
             changes.entry(SizeChange { location, old_size, size, before, after }).or_default().push(pack);
         }
     }

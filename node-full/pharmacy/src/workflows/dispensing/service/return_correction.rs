@@ -6,7 +6,7 @@ use crate::domain::{
     pack_history::{HistoryReader, LOOSE_RETURNS},
     stock::counted::{
         service::{
-            batch::{Amount, Batch, signed},
+            batch::{Amount, Batch},
             dispensing::{Dispensing, SHORTFALL_REASON},
             journal, returned_boxes,
             writer::{self, JournalWriter},
@@ -96,10 +96,10 @@ impl ReturnCorrection<'_> {
         let current = journal.batch_of_pack(&pack, dispensing.full, site)?;
         let batch = if current.lot.is_same(&booked.lot) { booked } else { current };
         let change = self.append(journal, &batch, Some(&pack))?;
-        // A pack that was registered as one unit comes back whole.
-        let factor = if dispensing.full == 1 { signed(journal.stock(&batch, site)?.contents.size()) } else { 1 };
-        let fits = change % factor == 0 && change / factor <= dispensing.outstanding().into();
-        let units = u16::try_from(i64::from(loose) + change / factor).ok().filter(|_| fits);
+        let size = journal.stock(&batch, site)?.contents.size();
+        let right = returns::counted_units(loose, dispensing.full, size).checked_add_signed(change);
+        let possible = 0..=loose.saturating_add(dispensing.outstanding());
+        let units = possible.rev().find(|it| Some(returns::counted_units(*it, dispensing.full, size)) == right);
         returns::set_loose(journal, (pack, id), units.ok_or_else(|| Problem::new(Rule::QuantityOver))?).map(|()| change)
     }
 

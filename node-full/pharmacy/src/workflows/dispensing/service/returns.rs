@@ -118,12 +118,16 @@ fn append(
         return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
     }
     let batch = journal.batch_of_pack(pack, dispensing.full, site)?;
-    // A pack that was registered as one unit comes back whole.
-    let factor = if dispensing.full == 1 { journal.stock(&batch, site)?.contents.size() } else { 1 };
-    let units = u64::from(amount) * factor;
+    let units = counted_units(amount, dispensing.full, journal.stock(&batch, site)?.contents.size());
     journal.append_patient_return((&batch, site), (id, Some(pack)), units, late)?;
     journal.reopen_mixes(&batch, site, dispensing.head.time.0)?;
     set_loose(journal, key, earlier + amount)
+}
+
+/// Converts units of a pack that had `full` of them into counted stock. A whole pack stays one, also if it was registered
+/// as one unit or under another size.
+pub(super) fn counted_units(amount: u16, full: u16, size: u64) -> u64 {
+    if amount == full { size } else { amount.into() }
 }
 
 /// Stores the units that have come back from a pack's dispensing, and marks its record as due.

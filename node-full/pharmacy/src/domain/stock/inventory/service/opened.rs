@@ -90,7 +90,8 @@ fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Resu
 const OPENING_KINDS: [EventKind; 4] =
     [number::WRITE_OFF_PARTLY, number::DISPENSE_PARTLY, number::DISPENSE_RETURN, number::UNDO];
 
-const OTHER_KINDS: [EventKind; 8] = [
+const OTHER_KINDS: [EventKind; 9] = [
+    number::PACK_SIZE_CORRECT,
     number::LOST,
     number::DISPENSE,
     number::SAMPLE,

@@ -1,6 +1,6 @@
 //! Finds out how many base units a pack had at an earlier position of the log.
 
-use super::{ADJUSTMENTS, PACKS, PAST_SIZES, StockBook};
+use super::{ADJUSTMENTS, PACKS, RESIZED, StockBook};
 use medproof_basics::error::Result;
 use medproof_core::{
     identity::{Lot, PackId, ProductCode},
@@ -10,7 +10,7 @@ use medproof_core::{
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::history;
 use medproof_rules::body::{Act, DestroyReason, number};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 
 /// A reader of packs' past contents. It caches registrations, because one can name 10,000 packs.
 #[derive(Default)]
@@ -34,6 +34,12 @@ impl PastContents {
             }
             _ => {}
         }
+        self.replay(index, pack, position)
+    }
+
+    /// Like [`Self::read`], also for a pack that has been taken back and recorded with another size since.
+    pub(crate) fn replay(&mut self, index: &LedgerIndex<'_>, pack: &PackId, position: LeafIndex) -> Result<(u16, u16)> {
+        let path = index.paths().pack(pack);
         let (mut full, mut left, mut before_last) = (0_u16, 0_u16, 0);
         for (at, step) in index.custody(&path)?.into_iter().take_while(|(at, _)| at.0 < position.0) {
             let after = match step.entry().kind {
@@ -44,7 +50,7 @@ impl PastContents {
                 number::PACK_SIZE_CORRECT => {
                     let Act::PackSizeCorrect(fields) = history::act_at(index, at)? else { return Err(PACKS.damaged()) };
                     full = fields.size.get();
-                    fields.after.get()
+                    fields.after
                 }
                 number::DISPENSE => 0,
                 number::UNDO => before_last,
@@ -74,9 +80,6 @@ impl PastContents {
     }
 }
 
-/// The earlier sizes of each batch's packs, oldest first, each with the log index at which it ended.
-pub(crate) type PastSizes = BTreeMap<(ProductCode, Lot), Vec<(u64, u16)>>;
-
 /// The units that were written off a pack without a stated reason.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct UnexplainedUnits {
@@ -86,14 +89,9 @@ pub(crate) struct UnexplainedUnits {
 }
 
 impl StockBook {
-    /// Reads the batches whose packs have had more than one size.
-    pub(crate) fn past_sizes(&self) -> Result<PastSizes> {
-        let mut sizes = PastSizes::new();
-        for row in PAST_SIZES.under(&self.rows, &self.member) {
-            let ((_, product, lot, until), size) = row?;
-            sizes.entry((product, lot)).or_default().push((until, size));
-        }
-        Ok(sizes)
+    /// Returns true if a batch's packs have had more than one size.
+    pub(crate) fn is_resized(&self, product: &ProductCode, lot: &Lot) -> Result<bool> {
+        RESIZED.contains(&self.rows, &(self.member, product.clone(), lot.clone()))
     }
 
     /// Sums a pack's write-offs from `time_ms` on that neither a reason nor a corrected size explains.
@@ -116,7 +114,7 @@ impl StockBook {
                 }
                 Act::PackSizeCorrect(fields) => {
                     let (full, left) = PastContents::default().read(&index, pack, at)?;
-                    let restored = (full - left.min(full)).saturating_sub(fields.size.get() - fields.after.get());
+                    let restored = (full - left.min(full)).saturating_sub(fields.size.get() - fields.after);
                     units.all = units.all.saturating_sub(restored.into());
                     units.counted = units.counted.saturating_sub(restored.into());
                 }

@@ -237,8 +237,8 @@ const TOTALS: Table<(MemberId, StockKey), (u64, i64)> = Table::new("book2-total"
 const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), Movements> = Table::new("book2-card");
 /// The base units in a full pack with a serial, by batch.
 const FULL_PACKS: Table<(MemberId, ProductCode, Lot), u16> = Table::new("book2-full-pack");
-/// The earlier values of [`FULL_PACKS`], by the log index of the event that replaced them.
-const PAST_SIZES: Table<(MemberId, ProductCode, Lot, u64), u16> = Table::new("book2-past-size");
+/// The batches whose value in [`FULL_PACKS`] has changed.
+const RESIZED: Table<(MemberId, ProductCode, Lot), ()> = Table::new("book2-resized");
 /// The request IDs of the corrections of opened packs.
 const ADJUSTMENTS: Table<(MemberId, Digest), ()> = Table::new("book-adjustment");
 /// The time zone of [`DAYS`] and [`MONTHS`].

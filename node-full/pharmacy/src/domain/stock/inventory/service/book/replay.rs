@@ -2,7 +2,7 @@
 
 use super::{
     ADJUSTMENTS, BookedPack, CARD, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS, Movements,
-    PACKS, PAST_SIZES, StockKey, TOTALS,
+    PACKS, RESIZED, StockKey, TOTALS,
     contents::PastContents,
     stays::{self, PackMove},
 };
@@ -150,7 +150,7 @@ impl EventPosting<'_> {
                 fields.items.packs.iter().try_for_each(|item| self.change_lot(&item.pack, &fields.lot))?;
             }
             Act::PackSizeCorrect(fields) => {
-                let units = [fields.size.get(), fields.after.get()];
+                let units = [fields.size.get(), fields.after];
                 fields.items.packs.iter().try_for_each(|item| self.resize(&item.pack, units))?;
             }
             Act::Return(returned) if returned.consignee == self.member => self.accept_return(&act)?,
@@ -196,15 +196,18 @@ impl EventPosting<'_> {
         let Some(booked) = PACKS.get(self.tx, &key)?.filter(BookedPack::is_on_hand) else { return Ok(()) };
         self.set_size(&pack.product, &booked.lot, size)?;
         self.movements(pack, &booked).book(Flow::Adjusted, 0, i64::from(units) - i64::from(booked.units));
+        if units == 0 {
+            return self.post(pack, BookedPack { units, ..booked }, Flow::Dispensed, -1);
+        }
         PACKS.insert(self.tx, &key, &BookedPack { units, ..booked })
     }
 
-    /// Stores the size of a batch's newest pack, and remembers the size that it replaces.
+    /// Stores the size of a batch's newest pack.
     fn set_size(&self, product: &ProductCode, lot: &Lot, size: u16) -> Result {
         let key = (self.member, product.clone(), lot.clone());
         match FULL_PACKS.get(self.tx, &key)? {
             Some(old) if old == size => return Ok(()),
-            Some(old) => PAST_SIZES.insert(self.tx, &(key.0, key.1.clone(), key.2.clone(), self.position.0), &old)?,
+            Some(_) => RESIZED.insert(self.tx, &key, &())?,
             None => {}
         }
         FULL_PACKS.insert(self.tx, &key, &size)

@@ -108,11 +108,6 @@ impl Movements {
         (self.packs.net(), self.stored_units.net())
     }
 
-    /// Returns true if nothing has moved.
-    pub(crate) fn is_empty(self) -> bool {
-        [self.packs, self.stored_units] == [StockFlows::default(); 2]
-    }
-
     /// Returns the movements in base units.
     pub(crate) fn units(mut self, key: &StockKey, contents: PackContents) -> StockFlows {
         for flow in Flow::ALL {
