@@ -9,10 +9,10 @@ fn packs(quantity: u32) -> Value {
     json!({ "lines": [{ "product": gtin(1), "lot": "A1", "quantity": quantity }] })
 }
 
-/// Returns the packs that are outside, returned and collected.
+/// Returns the packs that are outside, returned, returned to a company that is no member, and collected.
 async fn figures(staff: Staff<'_>, kind: &str) -> Value {
     let own = staff.progress(&gtin(1), "A1").await;
-    json!([own[kind]["outside"], own[kind]["returned"], own["collection"]["collected"]])
+    json!([own[kind]["outside"], own[kind]["returned"], own[kind]["returned_outside"], own["collection"]["collected"]])
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -32,7 +32,7 @@ async fn counted_surplus_is_outside_unless_it_was_on_hold_or_recalled() {
     staff.post("/v1/stock/return", packs(4)).await;
     recall(&node).await;
     staff.post("/v1/stock/return", packs(8)).await;
-    assert_eq!(figures(staff, "without_serials").await, json!([1, 14, 14]));
+    assert_eq!(figures(staff, "without_serials").await, json!([1, 14, 14, 14]));
     let ending = |confirmed: bool| json!({ "product": gtin(1), "lot": "A1", "confirmed": confirmed });
     assert_eq!(staff.send("/v1/recalls/complete", &ending(false)).await.json()["is_confirmable"], true);
     staff.post("/v1/recalls/complete", ending(true)).await;
@@ -51,7 +51,7 @@ async fn recorded_surplus_is_outside_until_a_member_receives_it() {
     other.receive(json!([{ "code": codes[1] }])).await;
     recall(&node).await;
     staff.post("/v1/packs/return-outside", json!([codes[3]])).await;
-    assert_eq!(figures(staff, "packs").await, json!([1, 3, 3]));
+    assert_eq!(figures(staff, "packs").await, json!([1, 3, 2, 3]));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -71,6 +71,6 @@ async fn surplus_that_goes_back_under_a_members_order_is_not_outside() {
     buyer.post("/v1/stock/return", packs(2)).await;
     buyer.post("/v1/packs/return-outside", json!([pack])).await;
     recall(&node).await;
-    assert_eq!(figures(buyer, "without_serials").await, json!([null, 2, 3]));
-    assert_eq!(figures(buyer, "packs").await, json!([null, 1, 3]));
+    assert_eq!(figures(buyer, "without_serials").await, json!([null, 2, null, 3]));
+    assert_eq!(figures(buyer, "packs").await, json!([null, 1, null, 3]));
 }

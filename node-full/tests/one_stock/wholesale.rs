@@ -365,3 +365,18 @@ async fn an_opened_pack_that_is_returned_for_a_fault_is_quarantined() {
         assert_eq!(on_hand_and_usable(seller).await, [56, usable]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opened_pack_arrives_with_its_return() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "8", json!(codes[..2])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
+    buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": codes[0], "amount": 3 })).await;
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!(codes[..2])).await;
+    assert_eq!(incoming(seller).await, json!([["A1", 0, 1]]));
+    seller.post("/v1/packs/receive", json!([codes[1]])).await;
+    seller.post("/v1/packs/return-outside", json!(codes[..2])).await;
+    assert_eq!(incoming(seller).await, json!([]));
+}

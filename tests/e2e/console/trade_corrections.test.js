@@ -42,6 +42,20 @@ test("a seller credits the packs that came back", async (t) => {
   await checkScreen(page, "credit-note");
 });
 
+test("the regulator counts goods once on their way back, and sees the surplus that has left the network", async (t) => {
+  const line = await deliver("PO-RECALL", "0690123400044", "A1");
+  const packs = (quantity) => ({ order: "PO-RECALL", lines: [{ ...line, quantity }] });
+  const product = checked("0690123400044");
+  await asked(node, "/v1/stock/return", packs(10), buyer);
+  await asked(node, "/v1/stock/customer-return", packs(10), seller);
+  await asked(node, "/v1/stock/return", { supplier: "Outside", lines: packs(1).lines }, seller);
+  await asked(node, "/v1/recalls", { product, lot: "A1", measure: "recall" }, node.demo.tokens.regulator);
+  await asked(node, "/v1/stock/return", { supplier: "Outside", lines: packs(9).lines }, seller);
+  const page = await openConsole(t, browser, node, "regulator", { path: `/recalls/1%3A${product}/A1` });
+  await shows(page, "Packs outside the network: 1.");
+  await shows(page, "9 of 10");
+});
+
 test("a buyer who has booked another batch than was shipped gets a task", async (t) => {
   await deliver("PO-DISPUTE", "0690123400042", "B2");
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?view=tasks" });

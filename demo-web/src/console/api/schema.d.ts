@@ -9943,6 +9943,11 @@ export interface components {
              * @description Sent back. A pack returned to another member also counts there.
              */
             returned: number;
+            /**
+             * Format: uint64
+             * @description The part of `returned` that went to a supplier that is not a member, so that no member counts it again.
+             */
+            returned_outside?: number | null;
         };
         /** @description The reason why goods are only possibly covered. */
         RecallDoubt: "medicine" | "no-batch" | "similar-batch" | "expiry" | "no-serial" | "corrected-batch";

@@ -52,7 +52,7 @@ export function addCounts(holders: readonly Schema<"HolderProgress">[]): Counts 
 export const countOutside = (holders: readonly Schema<"HolderProgress">[]): number =>
   sum(holders.map(({ packs, without_serials: counted }) => (packs.outside ?? 0) + (counted?.outside ?? 0)));
 
-/** Summarises some holders. A returned pack also counts at its recipient, so returns count as collected only for a single holder. */
+/** Summarises some holders. A pack that went back to a member also counts there, so several holders count it once. */
 export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary {
   const counts = addCounts(holders);
   const reports = holders.flatMap(({ patients }) => patients ?? []);
@@ -67,7 +67,8 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
   const open = sum(collections.map((part) => part.uncollected));
   const missing = sum(collections.map((part) => part.missing));
   const handled = sum(collections.map((part) => part.collected));
-  const collected = handled - (new Set(holders.map(({ member }) => member)).size > 1 ? counts.returned : 0);
+  const gone = sum(holders.map((it) => (it.packs.returned_outside ?? 0) + (it.without_serials?.returned_outside ?? 0)));
+  const collected = handled - (new Set(holders.map(({ member }) => member)).size > 1 ? counts.returned - gone : 0);
   const outside = countOutside(holders);
   const unconfirmed = sum(holders.map(({ collection, packs }) => (collection ? 0 : packs.quarantined)));
   return {

@@ -5,7 +5,7 @@ use super::{
     journeys::{Journey, Journeys},
     recipients::RecipientSearch,
     selection::Selection,
-    surplus,
+    surplus::{self, OutsideReturns},
 };
 use crate::{
     domain::{
@@ -93,7 +93,7 @@ impl Scope {
         with_counted: bool,
     ) -> std::result::Result<HolderProgress, Problem> {
         if packs.returned > 0 {
-            packs.move_outside(surplus::recorded(node, member, self)?);
+            packs.split_returns(surplus::recorded(node, member, self)?);
         }
         let has_patients = node.roles(member).unwrap_or_default().iter().any(|role| CARE_PROVIDERS.contains(role));
         let mut holder = HolderProgress {
@@ -157,13 +157,14 @@ fn count_packs(
 }
 
 impl RecallCounts {
-    /// Counts some of the returned packs as outside the network instead.
-    fn move_outside(&mut self, count: u64) {
-        let count = count.min(self.returned);
-        if count > 0 {
-            self.returned -= count;
-            *self.outside.get_or_insert(0) += count;
+    /// Tells apart the returned packs that have left the network.
+    fn split_returns(&mut self, returns: OutsideReturns) {
+        let surplus = returns.surplus.min(self.returned);
+        if surplus > 0 {
+            self.returned -= surplus;
+            *self.outside.get_or_insert(0) += surplus;
         }
+        self.returned_outside = Some(returns.collected.min(self.returned)).filter(|count| *count > 0);
     }
 
     /// Returns the figure under which its holder counts a pack.
@@ -176,7 +177,7 @@ impl RecallCounts {
             (StockStatus::InTransit, _) => &mut self.in_transit,
             (StockStatus::Dispensed, _) => &mut self.dispensed,
             (StockStatus::Out, Some(State::Destroyed)) if !journey.is_lost => &mut self.destroyed,
-            (StockStatus::Out, _) if journey.is_returned_outside => &mut self.returned,
+            (StockStatus::Out, _) if journey.returned_outside_by.is_some() => &mut self.returned,
             (StockStatus::Out, _) => &mut self.other,
         }
     }
@@ -213,7 +214,7 @@ fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> std::r
         ..RecallCounts::default()
     };
     if counts.returned > 0 {
-        counts.move_outside(surplus::counted(node, member, scope)?);
+        counts.split_returns(surplus::counted(node, member, scope)?);
     }
     Ok(counts)
 }

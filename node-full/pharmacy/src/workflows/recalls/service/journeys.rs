@@ -16,8 +16,8 @@ use std::{
 pub(super) struct Journey {
     /// The members that returned it and did not cancel that.
     pub(super) returned_by: BTreeSet<MemberId>,
-    /// True if its last event is a return to a supplier that is not a member.
-    pub(super) is_returned_outside: bool,
+    /// The sender of its last event, if that is a return to a supplier that is not a member.
+    pub(super) returned_outside_by: Option<MemberId>,
     /// The sender and the log index of its last journey, if that left the network. A return for a fault does not count,
     /// because the supplier knows not to sell the pack.
     pub(super) left_network: Option<(MemberId, LeafIndex)>,
@@ -48,7 +48,8 @@ impl<'a> Journeys<'a> {
     /// Reads the journey of the pack at `path`.
     pub(super) fn read(&mut self, path: &Path) -> Result<Journey> {
         let mut events = self.events(path)?;
-        let is_returned_outside = events.last().is_some_and(|(_, kind)| *kind == number::RETURN_OUTSIDE);
+        let last_return = events.last().filter(|(_, kind)| *kind == number::RETURN_OUTSIDE);
+        let returned_outside_by = last_return.map(|(at, kind)| self.index.sender(*kind, *at)).transpose()?;
         let is_lost = events.iter().any(|(_, kind)| *kind == number::LOST);
         events.retain(|(_, kind)| history::is_sending(*kind) || *kind == number::SHIP_CANCEL);
         let mut returned_by = BTreeSet::new();
@@ -65,7 +66,7 @@ impl<'a> Journeys<'a> {
         };
         let left_network =
             outside.map(|(at, kind)| self.index.sender(*kind, *at).map(|sender| (sender, *at))).transpose()?;
-        Ok(Journey { returned_by, is_returned_outside, left_network, is_lost })
+        Ok(Journey { returned_by, returned_outside_by, left_network, is_lost })
     }
 
     /// Collects the events of an item within `period`, and those of each unit while the item was inside it.

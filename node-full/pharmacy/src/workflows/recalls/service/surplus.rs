@@ -1,8 +1,11 @@
-//! Finds the counted and recorded goods that went back to a supplier outside the network before their recall.
+//! Finds the returned goods that went to a supplier outside the network.
 //!
-//! That supplier may have sold them again, so they are not collected. The ledger itself shows this for members' packs.
+//! Surplus from before the recall may have been sold again, so it is not collected. The rest is, and no member counts it again.
 
-use super::{figures::Scope, journeys::Journeys};
+use super::{
+    figures::Scope,
+    journeys::{Journey, Journeys},
+};
 use crate::{
     domain::{
         medicines::service::goods_events::{self, GoodsEvents},
@@ -22,40 +25,57 @@ use crate::{
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node, notices::RECALL_KINDS};
 use medproof_platform::{api::problem::Problem, history, projection::Projected};
-use medproof_rules::{ItemId, body::number};
+use medproof_rules::{
+    ItemId,
+    body::{OUTSIDE, number},
+};
 
-/// Counts a member's recorded packs.
-pub(super) fn recorded(node: &Node, member: MemberId, scope: &Scope) -> Result<u64, Problem> {
+/// The returned packs that no member has got back.
+#[derive(Clone, Copy, Default)]
+pub(super) struct OutsideReturns {
+    /// Sent back before the recall, and without a fault.
+    pub(super) surplus: u64,
+    pub(super) collected: u64,
+}
+
+/// Counts a member's packs with serials. The ledger's own figures already have the packs that are in transit outside.
+pub(super) fn recorded(node: &Node, member: MemberId, scope: &Scope) -> Result<OutsideReturns, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut journeys = Journeys::new(&index);
+    let recalled_ms = recalled_ms(node, member, scope)?;
     let mut returns = Vec::new();
     for (product, lots) in &scope.batches {
         index.each_pack(product, lots, |path, leaf| {
-            if leaf.is_returned_outside()
-                && let Some((_, position)) = journeys.read(path)?.left_network.filter(|it| it.0 == member)
+            let Journey { returned_outside_by, left_network, .. } = journeys.read(path)?;
+            let is_in_transit = left_network.is_some() && index.pack_standing(path, leaf)?.holder == OUTSIDE;
+            if returned_outside_by == Some(member)
+                && !is_in_transit
                 && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
             {
-                returns.push((pack, history::block_time(&index, position)?.0));
+                let resalable = left_network.filter(|_| leaf.is_returned_outside());
+                let time = resalable.map(|(_, at)| history::block_time(&index, at)).transpose()?;
+                returns.push((pack, time.is_some_and(|time| time.0 < recalled_ms)));
             }
             Ok(())
         })?;
     }
-    let recalled_ms = recalled_ms(node, member, scope)?;
-    let mut count = 0;
-    for (pack, _) in returns.into_iter().filter(|(_, time_ms)| *time_ms < recalled_ms) {
+    let mut counts = OutsideReturns::default();
+    for (pack, is_surplus) in returns {
         let receipt = BY_PACK.get(&view, &(member, pack))?.map(|it| RECEIPTS.require(&view, &(member, it)));
         let order = receipt.transpose()?.and_then(|it| it.receipt.order);
-        count += u64::from(!is_from_member(node, member, order.as_deref())?);
+        let count = if is_surplus { &mut counts.surplus } else { &mut counts.collected };
+        *count += u64::from(!is_from_member(node, member, order.as_deref())?);
     }
-    Ok(count)
+    Ok(counts)
 }
 
 /// Counts a member's packs without serials.
-pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<u64, Problem> {
+pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<OutsideReturns, Problem> {
     let view = node.view();
     let recalled_ms = recalled_ms(node, member, scope)?;
-    let mut change = 0;
+    let mut surplus = 0;
+    let mut collected = 0;
     for (product, lot) in scope.lots() {
         for entry in totals::of_batch(&view, (member, product.clone(), lot.clone())) {
             let entry = entry?;
@@ -63,15 +83,15 @@ pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<u6
                 continue;
             }
             let original = journal::entry(&view, member, Correction::root(&view, member, entry.number)?)?;
-            if Moment::time_of(&view, member, &entry)? < recalled_ms
-                && !HELD_RETURNS.contains(&view, &(member, original.number))?
-                && !is_from_member(node, member, original.details.order.as_deref())?
-            {
-                change += entry.change;
+            if !is_from_member(node, member, original.details.order.as_deref())? {
+                let is_surplus = Moment::time_of(&view, member, &entry)? < recalled_ms
+                    && !HELD_RETURNS.contains(&view, &(member, original.number))?;
+                *(if is_surplus { &mut surplus } else { &mut collected }) -= entry.change;
             }
         }
     }
-    Ok(u64::try_from(-change).unwrap_or(0))
+    let [surplus, collected] = [surplus, collected].map(|count| u64::try_from(count).unwrap_or(0));
+    Ok(OutsideReturns { surplus, collected })
 }
 
 /// Returns true if a member has shipped the order by count. It then reports the returned goods itself.

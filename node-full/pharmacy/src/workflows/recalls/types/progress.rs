@@ -86,6 +86,9 @@ pub struct RecallCounts {
     /// contact that company.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<u64>,
+    /// The part of `returned` that went to a supplier that is not a member, so that no member counts it again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub returned_outside: Option<u64>,
 }
 
 /// The packs of any kind that a member had left, by what staff have done with them. All are blocked.

@@ -23,7 +23,7 @@ pub(super) struct LoggedEvent {
 
 /// A reader of items' histories. It decodes each event once, because one event can cover thousands of items.
 pub(super) struct MovementReader<'a> {
-    index: &'a LedgerIndex<'a>,
+    pub(super) index: &'a LedgerIndex<'a>,
     pub(super) events: HashMap<LeafIndex, Rc<LoggedEvent>>,
     /// The last day whose movements count; `None` for all.
     pub(super) last_day: Option<Day>,

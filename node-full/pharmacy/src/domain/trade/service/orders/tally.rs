@@ -21,7 +21,10 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_ledger::{documents, index::LedgerIndex, items::affected_by};
-use medproof_platform::api::{names, problem::Problem};
+use medproof_platform::{
+    api::{names, problem::Problem},
+    history,
+};
 use medproof_rules::body::{Act, TradeId};
 use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
 
@@ -284,7 +287,9 @@ impl Tally {
                 continue;
             }
             let next = reader.next_movement(&item, event.position)?;
-            self.returning.extend(packs.iter().filter(|_| next.is_none()).cloned());
+            if next.is_none() && !history::arrived_with_return(reader.index, &item, event.position)? {
+                self.returning.extend(packs.iter().cloned());
+            }
             let is_cancelled = next.is_some_and(|next| matches!(next.body.act, Act::ShipCancel(_)));
             for pack in packs {
                 if is_cancelled {
