@@ -5,11 +5,13 @@ use super::{
     late::as_of_now,
     months::{end_month, wait},
     prescriptions::{DISPENSE, with},
-    tablets, trace_code,
+    tablets, trace_code, units,
 };
 use crate::{jobs::unlimited, stock_balance::fields, test_node::TestNode};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
+
+const RETURN: &str = "/v1/dispensings/return";
 
 fn product() -> String {
     trace_code(1, 0).0
@@ -159,12 +161,56 @@ async fn a_box_that_has_left_whole_stays_one_box() {
         let sales = fields(&staff.get("/v1/sales?from=2020-01-01").await["lines"], &["amount", "is_split"]).to_string();
         assert!(sales.contains(r#"["20.00",false]"#) && sales.contains(r#"["4.00",true]"#), "{case} {sales}");
         wait(&node, 1);
-        let path = if is_undone { "/v1/dispensings/undo" } else { "/v1/dispensings/return" };
+        let path = if is_undone { "/v1/dispensings/undo" } else { RETURN };
         staff.post(path, json!({ "dispensing": given["id"], "code": code(1) })).await;
         assert_eq!(staff.amounts().await, "0 30 2 0 28 4", "{case}");
         assert_eq!(staff.tasks().await.contains(&json!("pack-size-differs")), is_undone, "{case}");
         convert(staff).await;
         assert_eq!((staff.balanced_units(&product()).await, staff.amounts().await.as_str()), (56, "0 30 2 0 28 4"));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_whole_box_comes_back_in_its_real_units() {
+    for (typed, is_counted) in [(10, false), (10, true), (40, false), (40, true)] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        buy(staff, typed, is_counted).await;
+        let [first, second] = [give(staff, DISPENSE, 1, None).await, give(staff, DISPENSE, 2, None).await];
+        let back = |given: &Value, serial| json!({ "dispensing": given["id"], "code": code(serial) });
+        wait(&node, 1);
+        staff.post(RETURN, back(&second, 2)).await;
+        correct_size(staff, 20).await;
+        assert!(staff.tasks().await.contains(&json!("pack-size-differs")));
+        convert(staff).await;
+        staff.refusal(RETURN, back(&second, 2)).await;
+        for (tablets, returned, amounts) in [(10, 10, "0 30 5 0 25 10"), (6, 16, "0 30 2 0 28 4")] {
+            let done = staff.post(RETURN, with(back(&first, 1), "quantity", units(tablets))).await;
+            assert_eq!([&done["amount"], &done["returned"]], [20, returned], "{typed} {is_counted}");
+            assert_eq!(staff.balanced_units(&product()).await, 40 + returned, "{typed} {is_counted}");
+            assert_eq!(staff.amounts().await, amounts, "{typed} {is_counted}");
+        }
+        staff.refusal(RETURN, with(back(&first, 1), "quantity", units(5))).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_count_finds_the_rest_of_a_pack_that_a_wrong_size_has_emptied() {
+    for is_counted in [false, true] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        buy(staff, 10, is_counted).await;
+        give(staff, DISPENSE, 1, Some(6)).await;
+        give(staff, DISPENSE, 1, Some(4)).await;
+        wait(&node, 12 * 24);
+        correct_size(staff, 20).await;
+        convert(staff).await;
+        assert_eq!(staff.amounts().await, "0 30 5 5 20 10");
+        count(staff, [10, 20], is_counted).await;
+        assert_eq!((staff.balanced_units(&product()).await, staff.amounts().await.as_str()), (50, "0 30 5 0 25 10"));
+        assert_eq!(give(staff, DISPENSE, 1, None).await["quantity"]["value"], 10);
+        staff.post("/v1/stocktakes", json!({})).await;
+        staff.refusal("/v1/stocktakes/2/count", json!({ "opened": [{ "code": code(1), "left": 10 }] })).await;
     }
 }
 

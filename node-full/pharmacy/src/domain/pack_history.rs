@@ -45,6 +45,8 @@ pub(crate) struct DispensingEvent {
     /// The number of units in the full pack.
     pub(crate) full: u16,
     pub(crate) returned: u16,
+    /// The part of `amount` that the ledger lacks, because the pack left whole before its size was corrected.
+    pub(crate) correction: i32,
     /// The ID of the latest request that returned units from this dispensing to the pack.
     pub(crate) returned_by: Option<Digest>,
 }
@@ -65,7 +67,7 @@ struct DecodedEvent {
 
 impl DispensingEvent {
     pub(crate) const fn new(id: Digest, head: EventHeader, amount: u16, full: u16) -> Self {
-        Self { id, head, site: None, amount, full, returned: 0, returned_by: None }
+        Self { id, head, site: None, amount, full, returned: 0, correction: 0, returned_by: None }
     }
 
     /// Returns the number of units that the patient still has.
@@ -134,6 +136,18 @@ impl DispensingHistory {
         } else {
             (!self.is_undo_exact(target, amount)).then_some(Code::NodeUndoSingle)
         })
+    }
+
+    /// Gives the dispensings of a whole pack the size to which its batch has been converted.
+    fn follow_size(&mut self, index: &LedgerIndex<'_>, pack: &PackId) -> Result {
+        for it in self.dispensings.iter_mut().filter(|it| it.amount == it.full && it.full > 1 && it.returned == 0) {
+            if let Some(size) = own::converted_size(index, it.head.member, pack)? {
+                it.correction = i32::from(size) - i32::from(it.full);
+                it.amount = size;
+                it.full = size;
+            }
+        }
+        Ok(())
     }
 
     /// Adds the units that patients brought back and that did not go into the pack again.
@@ -229,6 +243,7 @@ impl<'a> HistoryReader<'a> {
         history.undoable = history.undoable.filter(|_| before_last.is_some());
         history.full = u16::try_from(i64::from(history.leaf.quantity_left) + taken).unwrap_or(u16::MAX);
         history.dispensings.iter_mut().for_each(|dispensing| dispensing.full = history.full.max(dispensing.amount));
+        history.follow_size(self.index, pack)?;
         history.add_loose_returns(self.index.view(), pack)?;
         Ok(history)
     }

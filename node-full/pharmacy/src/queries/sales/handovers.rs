@@ -61,7 +61,9 @@ pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> 
     // The dispensing that empties a pack of an earlier size has the difference.
     for it in handovers.iter_mut().filter(|_| size.is_resized) {
         let lacking = size.lacking(books, it.pack.as_slice(), LeafIndex(row.position))?;
-        it.units += row.movements.packs.dispensed.signum() * lacking;
+        if size.is_sold(it.units, lacking) {
+            it.units += row.movements.packs.dispensed.signum() * lacking;
+        }
     }
     Ok(handovers)
 }
@@ -111,12 +113,13 @@ fn of_event(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Vec<Han
         _ if actor.as_ref().is_some_and(|actor| actor.is_return) => SaleKind::Return,
         _ => SaleKind::Undo,
     };
+    let on_ledger = |dispensing: &DispensingEvent| i64::from(dispensing.amount) - i64::from(dispensing.correction);
     let units = |dispensing: &DispensingEvent| match &body.act {
         Act::DispenseReturn(fields) => {
             (fields.dispensing == dispensing.head.id()).then(|| -i64::from(fields.amount.get()))
         }
-        Act::Undo(_) => (dispensing.returned_by == Some(request)).then(|| -i64::from(dispensing.amount)),
-        _ => (dispensing.head == head).then(|| dispensing.amount.into()),
+        Act::Undo(_) => (dispensing.returned_by == Some(request)).then(|| -on_ledger(dispensing)),
+        _ => (dispensing.head == head).then(|| on_ledger(dispensing)),
     };
     let (mut reader, mut found) = (HistoryReader::new(&index), Vec::new());
     for pack in packs_of(&body.act).into_iter().filter(|pack| pack.product == row.key.product) {

@@ -92,9 +92,22 @@ impl LineSize {
         let named = if own.is_empty() { named } else { own };
         let count = signed(named.len() as u64).max(1);
         let lacking = self.lacking(books, &named, at)?;
-        let Act::PackSizeCorrect(fields) = &act else { return Ok(scale(lacking, count)) };
+        let Act::PackSizeCorrect(fields) = &act else {
+            let mut flows = scale(lacking, count);
+            let of_one = row.movements.units(&row.key, self.contents).dispensed / packs.dispensed.abs().max(1);
+            if !self.is_sold(of_one, lacking / count) {
+                flows.adjusted -= std::mem::take(&mut flows.dispensed);
+            }
+            return Ok(flows);
+        };
         let still_lacking = count * (size - i64::from(fields.size.get()));
         Ok(StockFlows { adjusted: still_lacking - lacking, ..scale(still_lacking, count) })
+    }
+
+    /// Returns true if the `lacking` units of a pack went with the dispensing of `units` that emptied it. Those of an opened
+    /// pack may still be in it, so they are a loss until a stocktake finds them.
+    pub(super) fn is_sold(self, units: i64, lacking: i64) -> bool {
+        lacking <= 0 || units.unsigned_abs() + lacking.unsigned_abs() >= self.contents.size()
     }
 
     /// Sums the units by which these packs were smaller just before `position`.

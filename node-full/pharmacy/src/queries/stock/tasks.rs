@@ -180,16 +180,9 @@ fn uncertain_stock(book: &StockBook, member: MemberId) -> Result<Vec<StockTask>,
         let booked = sizes.filter(|(booked, stated)| booked != stated).map(|(booked, _)| booked.to_string());
         found.extend(booked.is_some().then_some((TaskKind::PackSizeDiffers, key.product, key.lot, booked)));
     }
-    let recorded = book.totals()?.into_iter().filter(|(key, _)| key.is_serialised);
-    for ((product, lot), key) in
-        BTreeMap::from_iter(recorded.map(|(key, _)| ((key.product.clone(), key.lot.clone()), key)))
-    {
-        if book.contents(&key)?.per_pack != own::contents(&index, member, &product)?.per_pack
-            || book.is_resized(&product, &lot)?
-        {
-            let change = recorded_size::changes(book, member, (&product, &lot))?.into_keys().next();
-            found.extend(change.map(|it| (TaskKind::PackSizeDiffers, product, lot, Some(it.old_size.to_string()))));
-        }
+    for (product, lot) in BTreeSet::from_iter(book.totals()?.into_iter().map(|(key, _)| (key.product, key.lot))) {
+        let size = recorded_size::wrong_size(book, member, (&product, &lot))?;
+        found.extend(size.map(|size| (TaskKind::PackSizeDiffers, product, lot, Some(size.to_string()))));
     }
     for (product, other) in links::separated(&index, member)? {
         let mut lots = index.lot_numbers_of(&product)?;

@@ -66,11 +66,12 @@ fn convert_counted(
     let size = contents.per_pack.ok_or_else(|| Problem::new(Code::RequestPackSizeNeeded))?;
     controlled::require_countersigner(&index, member, [&batch.product])?;
     let is_counted = totals::of_batch(book.rows(), batch.key(member)).next().is_some();
-    if !is_counted && book.totals_of(&batch.product, Some(&batch.lot))?.is_empty() {
+    if !is_counted && book.newest_size(&batch.product, &batch.lot)?.is_none() {
         return Err(invalid::value("lot", batch.lot.as_str(), "invalid.correction-batch"));
     }
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
+        recorded_size::note_size(journal, &batch, size.get())?;
         let booked = own::batch_contents(journal.tx, &index, &batch.key(member))?.size();
         if !is_counted {
             // Units that come back from its packs later are counted in this size.

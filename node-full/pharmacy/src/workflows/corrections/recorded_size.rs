@@ -2,10 +2,10 @@
 
 use crate::{
     domain::{
-        medicines::service::own,
-        pack_history::HistoryReader,
+        medicines::service::own::{self, CONVERTED_SIZES},
+        pack_history::{HistoryReader, LOOSE_RETURNS},
         stock::{
-            counted::service::returned_boxes,
+            counted::service::{batch::Batch, returned_boxes, writer::JournalWriter},
             inventory::service::book::{Location, StockBook},
             notes::MovementNote,
         },
@@ -28,19 +28,63 @@ use tokio::task::block_in_place;
 
 /// The same change to several packs at one location.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct SizeChange {
+pub(super) struct SizeChange {
     location: Location,
-    pub(crate) old_size: u16,
+    old_size: u16,
     size: NonZeroU16,
     before: NonZeroU16,
     after: u16,
 }
 
 /// The packs of each change.
-pub(crate) type SizeChanges = BTreeMap<SizeChange, Vec<PackId>>;
+pub(super) type SizeChanges = BTreeMap<SizeChange, Vec<PackId>>;
+
+/// Returns the size with which a batch's packs were recorded, if the batch waits for a conversion.
+pub(crate) fn wrong_size(
+    book: &StockBook,
+    member: MemberId,
+    (product, lot): (&ProductCode, &Lot),
+) -> Result<Option<u16>, Problem> {
+    let Some(newest) = book.newest_size(product, lot)? else { return Ok(None) };
+    let Some(size) = right_size(&book.index(), member, (product, lot))?.map(NonZeroU16::get) else { return Ok(None) };
+    let converted = CONVERTED_SIZES.get(book.rows(), &(member, product.clone(), lot.clone()))?;
+    if newest == size && !book.is_resized(product, lot)? {
+        return Ok(None);
+    }
+    let on_hand = changes(book, member, (product, lot))?.into_keys().next().map(|it| it.old_size);
+    Ok(on_hand.or(Some(converted.unwrap_or(newest)).filter(|old| *old != size && *old > 1)))
+}
+
+/// Stores the size of a recorded batch. Packs that patients have brought back whole stay whole.
+pub(super) fn note_size(journal: &JournalWriter<'_>, batch: &Batch, size: u16) -> Result<(), Problem> {
+    let JournalWriter { tx, index, booking, .. } = *journal;
+    if right_size(&index, booking.member, (&batch.product, &batch.lot))?.is_none() {
+        return Ok(());
+    }
+    for (key, (units, request)) in LOOSE_RETURNS.all(tx).collect::<Result<Vec<_>, _>>()? {
+        let (pack, id) = &key;
+        if pack.product == batch.product && index.lot_of(pack)?.is_some_and(|it| it.lot == batch.lot) {
+            let history = HistoryReader::new(&index).read(pack)?;
+            if history.find(id).is_some_and(|it| it.head.member == booking.member && it.full == units && units > 1) {
+                LOOSE_RETURNS.insert(tx, &key, &(size, request))?;
+            }
+        }
+    }
+    Ok(CONVERTED_SIZES.insert(tx, &batch.key(booking.member), &size)?)
+}
+
+/// Returns the medicine's pack size, unless the batch is a manufacturer's.
+fn right_size(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    (product, lot): (&ProductCode, &Lot),
+) -> Result<Option<NonZeroU16>, Problem> {
+    let is_recorded = own::batch_recorder(index, product, lot)?.is_some();
+    Ok(own::contents(index, member, product)?.per_pack.filter(|size| is_recorded && size.get() > 1))
+}
 
 /// Lists a recorded batch's packs on hand whose size is not their medicine's.
-pub(crate) fn changes(
+pub(super) fn changes(
     book: &StockBook,
     member: MemberId,
     (product, lot): (&ProductCode, &Lot),
@@ -48,8 +92,7 @@ pub(crate) fn changes(
     let index = book.index();
     let mut changes = SizeChanges::new();
     let contents = own::contents(&index, member, product)?;
-    let is_recorded = own::batch_recorder(&index, product, lot)?.is_some();
-    let Some(size) = contents.per_pack.filter(|size| is_recorded && size.get() > 1) else { return Ok(changes) };
+    let Some(size) = right_size(&index, member, (product, lot))? else { return Ok(changes) };
     let mut reader = HistoryReader::new(&index);
     for (location, pack) in book.packs_of(product, lot, Page::ALL)? {
         let history = reader.read(&pack)?;

@@ -14,7 +14,7 @@ use medproof_basics::{
     role::Role,
 };
 use medproof_core::{
-    identity::{Day, Lot, MemberId, ProductCode},
+    identity::{Day, Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
     leaf::{self, Leaf},
     log::LeafIndex,
@@ -93,6 +93,15 @@ pub(crate) fn fix_pack_size(tx: &Transaction<'_>, batch: &BatchKey, size: NonZer
 /// Replaces the pack size of a batch, which must have no loose units.
 pub(crate) fn set_pack_size(tx: &Transaction<'_>, batch: &BatchKey, size: NonZeroU16) -> Result {
     PACK_SIZES.insert(tx, batch, &size.get())
+}
+
+/// Returns the size to which the member has converted a batch, which also holds for the packs that had left by then.
+pub(crate) fn converted_size(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<u16>> {
+    if CONVERTED_SIZES.under(index.view(), &member).first()?.is_none() {
+        return Ok(None);
+    }
+    let Some(leaf) = index.lot_of(pack)? else { return Ok(None) };
+    CONVERTED_SIZES.get(index.view(), &(member, pack.product.clone(), leaf.lot))
 }
 
 /// Returns the expiry date that applies to the member's stock of a batch.
@@ -251,3 +260,5 @@ const PACK_SIZES: Table<BatchKey, u16> = Table::new("own-pack-size");
 /// Expiry dates, each with the log size at the time when it was stated.
 const EXPIRY_DATES: Table<BatchKey, (Day, LeafIndex)> = Table::new("own-expiry");
 const REVISIONS: Table<MemberId, u64> = Table::new("medicine-own-revision");
+/// The size to which each recorded batch has been converted.
+pub(crate) const CONVERTED_SIZES: Table<BatchKey, u16> = Table::new("own-converted-size");

@@ -226,6 +226,9 @@ impl ReversalRequest {
         if day_of(node.clock().now()).0 > last_day {
             return Err(Problem::new(Rule::UndoDays));
         }
+        // The pack comes back with its old size, and converting it again adds the difference.
+        let on_ledger = u16::try_from(i32::from(amount.get()) - dispensing.correction).ok().and_then(NonZeroU16::new);
+        let amount = on_ledger.ok_or_else(|| Problem::new(Rule::QuantityShort))?;
         Ok(Act::DispenseReturn(DispenseReturn {
             site: self.site,
             dispensing: dispensing.head.id(),

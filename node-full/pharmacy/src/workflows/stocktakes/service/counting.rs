@@ -13,11 +13,12 @@ use crate::{
                     batch::{Batch, LineStock},
                     journal,
                     scan::{batches_of_box, unrecorded_pack},
+                    surplus::possible_rest,
                 },
                 types::BatchName,
             },
             inventory::service::{
-                book::StockBook,
+                book::{BookedPack, Flow, StockBook},
                 holds,
                 holds::{EffectiveState, MissingMark},
             },
@@ -67,7 +68,8 @@ pub fn add(
     }
     let mut contents = BTreeMap::new();
     for (item, opened) in request.opened.iter().enumerate() {
-        let (pack, booked) = opened_pack(&book, &opened.code).map_err(|problem| problem.extra("item", item))?;
+        let (pack, booked) =
+            opened_pack(&book, id.member, &opened.code).map_err(|problem| problem.extra("item", item))?;
         scans.add(&book.index(), id.member, &opened.code)?;
         contents.insert(pack, (booked, opened.left));
     }
@@ -153,17 +155,19 @@ fn contents(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<Vec<PackId>, Problem>
     Ok(packs)
 }
 
-/// Returns a pack that the member has on hand, with its units in the books.
-fn opened_pack(book: &StockBook, code: &str) -> Result<(PackId, u16), Problem> {
+/// Returns a pack that the member has on hand, or that only a wrong size has emptied, with its units in the books.
+fn opened_pack(book: &StockBook, member: MemberId, code: &str) -> Result<(PackId, u16), Problem> {
     let ItemReference::Pack(pack) = scanned::subject(&book.index(), code)? else {
         return Err(Problem::new(Code::RequestPacksOnly));
     };
     let pack = book.index().canonical_pack(&pack)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?;
-    let booked = book
-        .pack(&pack)?
-        .filter(|booked| booked.is_on_hand())
-        .ok_or_else(|| invalid::value("code", code, "invalid.batch-not-in-stock"))?;
-    Ok((pack, booked.units))
+    match book.pack(&pack)? {
+        Some(booked) if booked.is_on_hand() => Ok((pack, booked.units)),
+        Some(BookedPack { left_by: Some(Flow::Dispensed), .. }) if possible_rest(&book.index(), member, &pack)? > 0 => {
+            Ok((pack, 0))
+        }
+        _ => Err(invalid::value("code", code, "invalid.batch-not-in-stock")),
+    }
 }
 
 /// Stores the counts. Returns true if one of them replaced a different count of another person.

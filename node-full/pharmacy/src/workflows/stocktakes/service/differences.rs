@@ -159,7 +159,7 @@ pub(super) fn find(
             differences.push(of_contents(&book.index(), id.member, &pack, (booked, found))?);
         }
         let difference = match book.pack(&pack)? {
-            Some(booked) if booked.changed >= scan.position => continue,
+            Some(booked) if booked.changed >= scan.position || matches!(scan.contents, Some((0, _))) => continue,
             Some(booked) if booked.is_on_hand() && booked.location == location => continue,
             Some(BookedPack { lot, location, left_by: None, .. }) => {
                 Difference { booked_ward: location.ward(), ..of_pack(DifferenceKind::Misplaced, &pack, Some(&lot)) }

@@ -19,7 +19,7 @@ use medproof_basics::{
     struct_codec,
 };
 use medproof_core::identity::{MemberId, PackId};
-use medproof_ledger::node::Node;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::{Rule, body::SiteId};
 use std::num::NonZeroU16;
@@ -63,6 +63,15 @@ impl JournalWriter<'_> {
         SURPLUSES.insert(self.tx, &key, &Surplus { line: (batch.key(key.0), site), units, dispensings, undone })?;
         Ok(returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?)
     }
+}
+
+/// Returns the units that may remain in a pack which the ledger has as emptied in parts, because its size was too small.
+pub(crate) fn possible_rest(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<u16, Problem> {
+    let history = HistoryReader::new(index).read(pack)?;
+    let is_opened = history.dispensings.last().is_some_and(|it| it.head.member == member && it.amount < it.full);
+    let is_counted = SURPLUSES.contains(index.view(), &(member, pack.clone()))?;
+    let size = own::converted_size(index, member, pack)?.filter(|_| is_opened && !is_counted);
+    Ok(size.map_or(0, |size| size.saturating_sub(history.full)))
 }
 
 /// Takes a pack's surplus back, as far as an undo or a corrected size has put those units into the pack.

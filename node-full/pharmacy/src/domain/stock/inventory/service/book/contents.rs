@@ -1,6 +1,6 @@
 //! Finds out how many base units a pack had at an earlier position of the log.
 
-use super::{ADJUSTMENTS, PACKS, RESIZED, StockBook};
+use super::{ADJUSTMENTS, FULL_PACKS, PACKS, RESIZED, StockBook};
 use medproof_basics::error::Result;
 use medproof_core::{
     identity::{Lot, PackId, ProductCode},
@@ -89,6 +89,11 @@ pub(crate) struct UnexplainedUnits {
 }
 
 impl StockBook {
+    /// Returns the size of the newest pack with a serial that the member has had of a batch.
+    pub(crate) fn newest_size(&self, product: &ProductCode, lot: &Lot) -> Result<Option<u16>> {
+        FULL_PACKS.get(&self.rows, &(self.member, product.clone(), lot.clone()))
+    }
+
     /// Returns true if a batch's packs have had more than one size.
     pub(crate) fn is_resized(&self, product: &ProductCode, lot: &Lot) -> Result<bool> {
         RESIZED.contains(&self.rows, &(self.member, product.clone(), lot.clone()))
