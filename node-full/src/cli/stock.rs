@@ -78,6 +78,9 @@ pub(crate) enum StockCommand {
     CustomerReturn {
         #[command(flatten)]
         sale: SaleArgs,
+        /// The tablets or other units of opened packs, in addition to the quantity.
+        #[arg(long, value_name = "NUMBER")]
+        loose_units: Option<u32>,
         /// Take back more than the customer has booked as returned.
         #[arg(long)]
         confirmed: bool,
@@ -229,9 +232,15 @@ pub(crate) struct SaleArgs {
 }
 
 impl SaleArgs {
-    fn post(self, context: &CommandContext, node: &NodeClient, path: &str, confirmed: bool) -> Result<CommandOutput> {
+    fn post(
+        self,
+        context: &CommandContext,
+        node: &NodeClient,
+        path: &str,
+        (loose_units, confirmed): (Option<u32>, bool),
+    ) -> Result<CommandOutput> {
         let Self { batch, quantity, order, location, reason, late } = self;
-        let lines = LineArgs { batch, quantity: Some(quantity), loose_units: None, hold: None }.lines();
+        let lines = LineArgs { batch, quantity: Some(quantity), loose_units, hold: None }.lines();
         book(
             context,
             node,
@@ -281,9 +290,9 @@ impl StockCommand {
             Self::Return { delivery, reason, late } => {
                 book(context, node, "/v1/stock/return", &late.query(), &delivery.request(reason))
             }
-            Self::Ship(sale) => sale.post(context, node, "/v1/stock/ship", false),
-            Self::CustomerReturn { sale, confirmed } => {
-                sale.post(context, node, "/v1/stock/customer-return", confirmed)
+            Self::Ship(sale) => sale.post(context, node, "/v1/stock/ship", (None, false)),
+            Self::CustomerReturn { sale, loose_units, confirmed } => {
+                sale.post(context, node, "/v1/stock/customer-return", (loose_units, confirmed))
             }
             Self::List { filter, location } => {
                 let response = node.get("/v1/stock/counted", &filter.query(("location", &location)))?;

@@ -380,3 +380,27 @@ async fn an_opened_pack_arrives_with_its_return() {
     seller.post("/v1/packs/return-outside", json!(codes[..2])).await;
     assert_eq!(incoming(seller).await, json!([]));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opened_counted_pack_is_on_the_road_until_its_seller_has_it() {
+    for order in [json!("PO-1"), Value::Null] {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let code = batch_code(&gtin(1), "A1");
+        let part = |quantity: u32, loose: u32| json!({ "order": "PO-1", "lines": [{ "code": code, "quantity": quantity, "loose_units": loose }] });
+        seller.refusal(SHIP, part(9, 6)).await;
+        seller.post(SHIP, goods("A1", 10)).await;
+        buyer.post("/v1/goods-in", goods("A1", 9)).await;
+        let returned = buyer.post("/v1/stock/return", with(part(8, 2), "order", order)).await;
+        assert_eq!(incoming(seller).await, json!([["A1", 1, 9]]));
+        let entry = &returned["entries"][0]["number"];
+        buyer
+            .post("/v1/stock/reverse", json!({ "entry": entry, "quantity": 8, "loose_units": 6, "reason": "Typo" }))
+            .await;
+        seller.post(TAKE_BACK, goods("A1", 8)).await;
+        assert_eq!(incoming(seller).await, json!([["A1", 1, 1]]));
+        seller.post(TAKE_BACK, part(0, 6)).await;
+        assert_eq!([incoming(seller).await, incoming(buyer).await], [json!([]), json!([["A1", 1, 0]])]);
+        assert_eq!([seller.balanced_units(&gtin(1)).await, buyer.balanced_units(&gtin(1)).await], [186, 4]);
+    }
+}

@@ -11002,7 +11002,7 @@ export interface components {
              * @default false
              */
             confirmed?: boolean;
-            /** @description The batches and their quantities. */
+            /** @description The batches and their quantities. Only a return can have loose units. */
             lines: components["schemas"]["CountedLine"][];
             /** @description A ward's name or a site number. Defaults to the store. */
             location?: string | null;

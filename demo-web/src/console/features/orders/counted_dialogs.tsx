@@ -17,6 +17,7 @@ interface Values extends LateValues {
   /** The chosen product, batch number and site, as JSON. */
   line: string;
   quantity: number;
+  loose?: number | null;
   reason?: string;
   confirmed?: boolean;
 }
@@ -70,10 +71,16 @@ interface ReturnProps {
 export function CustomerReturnDialog({ batch: { order, product, lot }, name, onClose }: ReturnProps): ReactNode {
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
-  const submit = ({ quantity, reason = "", confirmed = false, ...late }: Omit<Values, "line">): Promise<unknown> =>
+  const submit = ({
+    quantity,
+    loose = null,
+    reason = "",
+    confirmed = false,
+    ...late
+  }: Omit<Values, "line">): Promise<unknown> =>
     api.POST("/v1/stock/customer-return", {
       params: { query: lateQuery(late) },
-      body: { order, lines: [{ product, lot, quantity }], reason, confirmed },
+      body: { order, lines: [{ product, lot, quantity, loose_units: loose }], reason, confirmed },
     });
   return (
     <FormDialog title={t("takeBack")} success={t("takenBack")} onSubmit={submit} onClose={onClose}>
@@ -83,7 +90,10 @@ export function CustomerReturnDialog({ batch: { order, product, lot }, name, onC
         </strong>
       </p>
       <p>{t("takeBackEffect")}</p>
-      <PacksField />
+      <PacksField min={0} />
+      <Form.Item name="loose" label={t("looseReturned")} rules={[{ type: "integer", min: 0 }]}>
+        <InputNumber />
+      </Form.Item>
       <Form.Item name="confirmed" valuePropName="checked">
         <Checkbox>{t("unannounced")}</Checkbox>
       </Form.Item>
@@ -95,10 +105,10 @@ export function CustomerReturnDialog({ batch: { order, product, lot }, name, onC
   );
 }
 
-function PacksField(): ReactNode {
+function PacksField({ min = 1 }: { min?: number }): ReactNode {
   const t = useMessages(MESSAGES);
   return (
-    <Form.Item name="quantity" label={t("packs")} rules={[{ required: true, type: "integer", min: 1 }]}>
+    <Form.Item name="quantity" label={t("packs")} rules={[{ required: true, type: "integer", min }]}>
       <InputNumber />
     </Form.Item>
   );

@@ -163,6 +163,7 @@ export const MESSAGES = defineMessages({
   returning: ["On the way back", "退货在途"],
   takeBack: ["Take back", "销后退回"],
   takenBack: ["Taken back", "已收回"],
+  looseReturned: ["Loose units from opened packs", "拆零数量"],
   takeBackEffect: [
     "Count what has come back. It stays on hold until quality assurance releases it.",
     "请清点实际退回的数量。药品先行隔离，由质量管理人员放行。",

@@ -77,6 +77,8 @@ pub fn reverse(
         let root = Correction::root(journal.tx, member, entry.number)?;
         let booked = -journal.net_units((&batch, site), root, Some(entry.kind))?;
         let right = right.map_or(Ok(0), |it| it.units(contents))?;
+        let sent = |rows| purchase.as_ref().map_or(Ok(None), |it| it.sent_packs(rows, &batch.product, &batch.lot));
+        let sent_before = sent(journal.tx)?;
         if entry.sale().is_some_and(|it| it.is_return) {
             journal.correct_return((&batch, None), &entry, right, details(&entry, &reason))?;
         } else if booked <= 0 || booked == right {
@@ -87,11 +89,13 @@ pub fn reverse(
             book(journal, (&batch, &entry, root), [booked, right], reason)?;
         }
         if let Some(sale) = &sale {
-            let is_whole = right.unsigned_abs().is_multiple_of(contents.size());
-            return if is_whole { sale.check_returns(journal.tx) } else { Err(invalid::parameter("loose_units")) };
+            let fits =
+                right.unsigned_abs().is_multiple_of(contents.size()) || entry.sale().is_some_and(|it| it.is_return);
+            return if fits { sale.check_returns(journal.tx) } else { Err(invalid::parameter("loose_units")) };
         }
         let Some(purchase) = &purchase else { return Ok(()) };
-        let [before, after] = [booked, right].map(|units| units.unsigned_abs() / contents.size());
+        let whole = [booked, right].map(|units| units / contents.size().cast_signed());
+        let [before, after] = sent_before.zip(sent(journal.tx)?).map_or(whole, Into::into);
         let goods = [(batch.product.clone(), u32::try_from(before.abs_diff(after)).unwrap_or(u32::MAX))];
         if after <= before {
             return purchase.cancel_return(journal.tx, &goods);

@@ -243,8 +243,8 @@ pub struct StockDeliveryRequest<L = CountedLine> {
 pub struct StockSaleRequest {
     /// The order's number or ID.
     pub order: String,
-    /// The batches and their quantities.
-    pub lines: Vec<CountedLine>,
+    /// The batches and their quantities. Only a return can have loose units.
+    pub lines: Vec<RequestLine>,
     /// A ward's name or a site number. Defaults to the store.
     pub location: Option<String>,
     /// The reason for a return, or for shipping goods that do not fit the order.

@@ -15,7 +15,6 @@ use crate::domain::{
     stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
-use medproof_core::identity::ProductCode;
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
 
@@ -59,7 +58,6 @@ pub fn return_as_of(
     let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
     require_countersigner(node, origin, &lines)?;
     let delivery = delivery(request).checked()?;
-    let goods = ordered_goods(&lines)?;
     let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
     let found =
         if purchase.is_none() { return_orders::find(node, origin.member, &delivery, &lines)? } else { Vec::new() };
@@ -67,12 +65,12 @@ pub fn return_as_of(
         if found.iter().any(|it| !it.is_empty()) {
             return return_orders::append(journal, (&delivery, request.reason.as_deref(), late), &lines, &found);
         }
-        booking::append_return(journal, &delivery, request.reason.as_deref(), &lines, late)?;
-        purchase.as_ref().map_or(Ok(()), |purchase| {
-            purchase.check_return(journal.tx, &goods)?;
-            require_ordered(journal, purchase, &lines)?;
-            purchase.book_return(journal.tx, &origin.request, &goods)
-        })
+        let reason = request.reason.as_deref();
+        let Some(purchase) = &purchase else { return booking::append_return(journal, &delivery, reason, &lines, late) };
+        let goods = return_orders::append_under(journal, purchase, (&delivery, reason, late), &lines)?;
+        purchase.check_return(journal.tx, &goods)?;
+        require_ordered(journal, purchase, &lines)?;
+        purchase.book_return(journal.tx, &origin.request, &goods)
     })?;
     if entries.iter().any(|it| it.details.order.is_some()) {
         node.local_changes().note(origin.member, LocalChange::Orders);
@@ -95,12 +93,6 @@ fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[Bo
 pub(super) fn require_countersigner(node: &Node, origin: Booking<'_>, lines: &[BookedLine]) -> Result<(), Problem> {
     let products = lines.iter().map(|line| &line.product);
     controlled::require_countersigner(&LedgerIndex::new(&node.view()), origin.member, products)
-}
-
-/// Lists the whole packs, because an order counts nothing smaller.
-fn ordered_goods(lines: &[BookedLine]) -> Result<Vec<(ProductCode, u32)>, Problem> {
-    let packs = |line: &BookedLine| u32::try_from(line.amount.packs).map_err(|_| invalid::parameter("quantity"));
-    lines.iter().map(|line| Ok((line.product.clone(), packs(line)?))).collect()
 }
 
 fn delivery(request: &StockDeliveryRequest<RequestLine>) -> Delivery {

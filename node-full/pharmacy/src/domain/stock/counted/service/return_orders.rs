@@ -2,7 +2,7 @@
 
 use super::{
     Delivery,
-    batch::Amount,
+    batch::{Amount, Batch},
     booking::{BookedLine, append_return},
     totals,
     writer::JournalWriter,
@@ -11,9 +11,12 @@ use crate::domain::{
     stock::{counted::types::EntryKind, late::LateEntry},
     trade::service::orders::receipts::Purchase,
 };
-use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_core::{
+    hash::Digest,
+    identity::{MemberId, ProductCode},
+};
 use medproof_ledger::node::Node;
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{invalid, problem::Problem};
 
 /// The orders under which a batch came, newest first, each with its number.
 type Purchases = Vec<(String, Purchase)>;
@@ -50,7 +53,7 @@ pub(super) fn find(
     lines.iter().map(of_line).collect()
 }
 
-/// Books each line's whole packs under its orders, as far as they came under them, and the rest under none.
+/// Books each line's packs under its orders, as far as they came under them, and the rest under none.
 pub(super) fn append(
     journal: &mut JournalWriter<'_>,
     (delivery, reason, late): (&Delivery, Option<&str>, Option<&LateEntry>),
@@ -60,22 +63,19 @@ pub(super) fn append(
     let mut book = |line: &BookedLine, purchases: &Purchases| -> Result<(), Problem> {
         let mut rest = line.clone();
         for (number, purchase) in purchases {
-            let kept = purchase.kept_packs(journal.tx, &line.product, &line.lot)?;
-            let packs = kept.min(u32::try_from(rest.amount.packs).unwrap_or(u32::MAX));
-            if packs > 0 {
-                let part = BookedLine { amount: Amount::packs(packs.into()), ..line.clone() };
-                append_return(
-                    journal,
-                    &Delivery { order: Some(number.clone()), ..delivery.clone() },
-                    reason,
-                    &[part],
-                    late,
-                )?;
-                purchase.book_return(journal.tx, &Digest::ZERO, &[(line.product.clone(), packs)])?;
-                rest.amount.packs -= u64::from(packs);
+            let kept = u64::from(purchase.kept_packs(journal.tx, &line.product, &line.lot)?);
+            let packs = kept.min(rest.amount.packs);
+            let loose = if packs < kept { rest.amount.loose } else { 0 };
+            if packs + loose > 0 {
+                let part = BookedLine { amount: Amount { packs, loose }, ..line.clone() };
+                let delivery = Delivery { order: Some(number.clone()), ..delivery.clone() };
+                let goods = append_under(journal, purchase, (&delivery, reason, late), &[part])?;
+                purchase.book_return(journal.tx, &Digest::ZERO, &goods)?;
+                rest.amount = Amount { packs: rest.amount.packs - packs, loose: rest.amount.loose - loose };
             }
         }
-        let is_done = line.amount.packs > 0 && rest.amount.packs == 0 && rest.amount.loose == 0;
+        let is_empty = |amount: Amount| amount.packs + amount.loose == 0;
+        let is_done = is_empty(rest.amount) && !is_empty(line.amount);
         if is_done { Ok(()) } else { append_return(journal, delivery, reason, &[rest], late) }
     };
     lines
@@ -83,4 +83,25 @@ pub(super) fn append(
         .zip(found)
         .enumerate()
         .try_for_each(|(item, (line, it))| book(line, it).map_err(|problem| problem.extra("item", item)))
+}
+
+/// Books a return under an order, and lists the packs that it takes off that order. An opened pack is one of them only if
+/// the supplier is a member, which must look out for it.
+pub(super) fn append_under(
+    journal: &mut JournalWriter<'_>,
+    purchase: &Purchase,
+    (delivery, reason, late): (&Delivery, Option<&str>, Option<&LateEntry>),
+    lines: &[BookedLine],
+) -> Result<Vec<(ProductCode, u32)>, Problem> {
+    let mut goods = Vec::new();
+    for (item, line) in lines.iter().enumerate() {
+        let batch = Batch::find(&journal.index, &line.product, &line.lot).map_err(|it| it.extra("item", item))?;
+        let before = purchase.sent_packs(journal.tx, &batch.product, &batch.lot)?;
+        append_return(journal, delivery, reason, std::slice::from_ref(line), late)
+            .map_err(|it| it.extra("item", item))?;
+        let sent = purchase.sent_packs(journal.tx, &batch.product, &batch.lot)?.zip(before);
+        let packs = sent.map_or(line.amount.packs, |(after, before)| after.abs_diff(before));
+        goods.push((line.product.clone(), u32::try_from(packs).map_err(|_| invalid::parameter("quantity"))?));
+    }
+    Ok(goods)
 }

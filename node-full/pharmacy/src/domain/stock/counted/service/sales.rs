@@ -11,7 +11,7 @@ use crate::domain::{
     medicines::service::{own, units_per_pack},
     restrictions::{stock_holds::StoredHold, types::HoldReason, usability::Usability},
     stock::{
-        counted::types::{CountedLine, EntryDetails, EntryKind, RequestLine, StockSaleRequest},
+        counted::types::{EntryDetails, EntryKind, StockSaleRequest},
         late::LateEntry,
     },
     trade::service::orders::sale::Sale,
@@ -103,15 +103,13 @@ fn commit(
     (request, is_return): (&StockSaleRequest, bool),
     book: impl FnOnce(&mut JournalWriter<'_>, &Sale, &[BookedLine], EntryDetails) -> Result<(), Problem>,
 ) -> Booked {
-    let whole = |CountedLine { code, product, lot, quantity }| RequestLine {
-        code,
-        product,
-        lot,
-        quantity,
-        ..RequestLine::default()
-    };
-    let lines = Vec::from_iter(request.lines.iter().cloned().map(whole));
-    let lines = requests::resolve(node, origin, request.location.as_deref(), &lines)?;
+    if request.lines.iter().any(|it| it.hold.is_some()) {
+        return Err(invalid::parameter("hold"));
+    }
+    if !is_return && request.lines.iter().any(|it| it.loose_units > Some(0)) {
+        return Err(invalid::parameter("loose_units"));
+    }
+    let lines = requests::resolve(node, origin, request.location.as_deref(), &request.lines)?;
     requests::require_countersigner(node, origin, &lines)?;
     let sale = Sale::find(node, origin.member, &request.order)?;
     let details = EntryDetails {

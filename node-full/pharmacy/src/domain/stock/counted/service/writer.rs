@@ -194,8 +194,8 @@ impl JournalWriter<'_> {
         }
         let is_trade = matches!(kind, EntryKind::Receipt | EntryKind::SupplierReturn) && entry.details.serial.is_none();
         if let Some(order) = entry.details.order.as_deref().filter(|_| is_trade) {
-            let packs = change / signed(after.contents.size());
-            statement::note_entry(self.tx, batch.key(member), (order, number), (packs, kind == EntryKind::Receipt))?;
+            let units = (change, signed(after.contents.size()));
+            statement::note_entry(self.tx, batch.key(member), (order, number), units, kind == EntryKind::Receipt)?;
         }
         self.entries.push(JournalEntry { hash: to_hex(&self.head.hash.0), ..entry });
         Ok(number)

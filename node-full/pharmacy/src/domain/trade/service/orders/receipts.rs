@@ -140,6 +140,19 @@ impl Purchase {
             && name.map_or(Ok(true), |name| has_name(&orders.index(), &order.supplier, name))?)
     }
 
+    /// Returns the counted packs of a batch that have gone back under the order, if its supplier is a member. An opened
+    /// pack counts as one.
+    pub(crate) fn sent_packs(
+        &self,
+        rows: &impl Readable,
+        product: &ProductCode,
+        lot: &Lot,
+    ) -> Result<Option<i64>, Problem> {
+        let head = &self.order.head;
+        let flow = statement::FLOWS.get(rows, &(head.id, head.buyer, product.clone(), lot.clone()))?;
+        Ok(head.seller.map(|_| flow.map_or(0, |(sent, _)| sent)))
+    }
+
     /// Returns the counted packs of a batch that came under the order, and have not gone back.
     pub(crate) fn kept_packs(&self, rows: &impl Readable, product: &ProductCode, lot: &Lot) -> Result<u32, Problem> {
         let head = &self.order.head;
@@ -291,7 +304,7 @@ impl Purchase {
     ) -> Result<(), Problem> {
         self.book_correction(tx, (product.clone(), change))?;
         let batch = (self.order.head.buyer, product, lot);
-        Ok(statement::note_entry(tx, batch, (&self.name(), 0), (change, true))?)
+        Ok(statement::note_entry(tx, batch, (&self.name(), 0), (change, 1), true)?)
     }
 
     /// Notes the product and the serial of each outside pack that was booked, once per `request`. A pack that is later

@@ -134,12 +134,25 @@ impl SaleReference {
     }
 }
 
-/// Counts the journal entry `number`, which sends goods to the other party of `order` or receives them.
+/// An order, one of its parties, and a batch.
+type FlowKey = (TradeId, MemberId, ProductCode, Lot);
+
+/// Adds `units` to a party's returns of a batch, and returns the change in the packs that hold them all.
+fn add_returned(tx: &Transaction<'_>, key: &FlowKey, units: i64, size: i64) -> NodeResult<i64> {
+    let before = LOOSE_RETURNED.get(tx, key)?.unwrap_or(0);
+    let loose = (before + units).rem_euclid(size);
+    LOOSE_RETURNED.set(tx, key, (loose > 0).then_some(&loose))?;
+    Ok((before + units).div_euclid(size) + i64::from(loose > 0) - i64::from(before > 0))
+}
+
+/// Counts the journal entry `number`, which sends goods to the other party of `order` or receives them. It changes
+/// the stock by `units`, of which a pack has `size`. An opened pack that goes back counts as a pack.
 pub(crate) fn note_entry(
     tx: &Transaction<'_>,
     (member, product, lot): (MemberId, ProductCode, Lot),
     (order, number): (&str, u64),
-    (packs, is_receipt): (i64, bool),
+    (units, size): (i64, i64),
+    is_receipt: bool,
 ) -> NodeResult {
     let sale = SaleReference::parse(order);
     let head = match sale {
@@ -153,10 +166,14 @@ pub(crate) fn note_entry(
     }
     let key = (head.id, member, product, lot);
     let (sent, received) = FLOWS.get(tx, &key)?.unwrap_or_default();
-    let flow = if is_receipt || sale.is_some_and(|it| it.is_return) {
-        (sent, received + packs)
+    let flow = if is_receipt {
+        (sent, received + units / size)
+    } else if sale.is_some_and(|it| it.is_return) {
+        (sent, received + add_returned(tx, &key, units, size)?)
+    } else if sale.is_some() {
+        (sent - units / size, received)
     } else {
-        (sent - packs, received)
+        (sent + add_returned(tx, &key, -units, size)?, received)
     };
     FLOWS.insert(tx, &key, &flow)?;
     queue(tx, &head, member)
@@ -214,6 +231,8 @@ fn event(node: &Node, key @ (member, id): (MemberId, TradeId), request: &Digest)
 /// The request and the commitment of each party's newest statement.
 const NEWEST: Table<(MemberId, TradeId), (Digest, Digest)> = Table::new("order-statement");
 /// The packs that a party has sent and received.
-pub(super) const FLOWS: Table<(TradeId, MemberId, ProductCode, Lot), (i64, i64)> = Table::new("order-counted-flow");
+pub(super) const FLOWS: Table<FlowKey, (i64, i64)> = Table::new("order-counted-flow");
+/// The returned base units beyond whole packs.
+const LOOSE_RETURNED: Table<FlowKey, i64> = Table::new("order-counted-loose");
 /// The first journal entry of each sale of a batch.
 pub(crate) const SALES: Table<(MemberId, ProductCode, Lot, TradeId), u64> = Table::new("order-counted-sale");
