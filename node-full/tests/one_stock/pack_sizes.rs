@@ -196,12 +196,13 @@ async fn a_whole_box_comes_back_in_its_real_units() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_count_finds_the_rest_of_a_pack_that_a_wrong_size_has_emptied() {
-    for is_counted in [false, true] {
+    for (is_counted, parts) in [(false, &[6, 4][..]), (true, &[6, 4]), (false, &[10]), (true, &[10])] {
         let node = TestNode::region(&unlimited()).await;
         let staff = Staff::of(&node, HOSPITAL);
         buy(staff, 10, is_counted).await;
-        give(staff, DISPENSE, 1, Some(6)).await;
-        give(staff, DISPENSE, 1, Some(4)).await;
+        for part in parts {
+            give(staff, DISPENSE, 1, Some(*part)).await;
+        }
         wait(&node, 12 * 24);
         correct_size(staff, 20).await;
         convert(staff).await;

@@ -141,7 +141,9 @@ impl DispensingHistory {
     /// Gives the dispensings of a whole pack the size to which its batch has been converted.
     fn follow_size(&mut self, index: &LedgerIndex<'_>, pack: &PackId) -> Result {
         for it in self.dispensings.iter_mut().filter(|it| it.amount == it.full && it.full > 1 && it.returned == 0) {
-            if let Some(size) = own::converted_size(index, it.head.member, pack)? {
+            if let Some(size) = own::converted_size(index, it.head.member, pack)?
+                && (size < it.full || !is_in_units(index.view(), it.head.member, &it.id)?)
+            {
                 it.correction = i32::from(size) - i32::from(it.full);
                 it.amount = size;
                 it.full = size;
@@ -282,6 +284,11 @@ pub(crate) fn quantity_left(index: &LedgerIndex<'_>, member: MemberId, pack: &Pa
     Ok(own::pack_contents_of(index, member, &pack.product, history.full)?.quantity(history.leaf.quantity_left))
 }
 
+/// Returns true if the dispensing `id` emptied an unopened pack, but staff had asked for that many units and not for a pack.
+pub(crate) fn is_in_units(rows: &impl Readable, member: MemberId, id: &Digest) -> Result<bool> {
+    STATED_UNITS.contains(rows, &(member, *id))
+}
+
 /// Returns true if units of a pack have come back as counted stock.
 pub(crate) fn has_loose_returns(rows: &impl Readable, pack: &PackId) -> Result<bool> {
     LOOSE_RETURNS.under(rows, pack).values().try_fold(false, |found, row| Ok(found || row?.0 > 0))
@@ -293,3 +300,5 @@ fn index_error() -> NodeError {
 
 /// The units that came back from each dispensing of a pack and are now counted stock, with the newest request's ID.
 pub(crate) const LOOSE_RETURNS: Table<(PackId, Digest), (u16, Digest)> = Table::new("loose-return");
+/// The requests that asked for as many base units as a full pack had in the books.
+pub(crate) const STATED_UNITS: Table<(MemberId, Digest), ()> = Table::new("dispensing-stated-units");

@@ -61,7 +61,7 @@ pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> 
     // The dispensing that empties a pack of an earlier size has the difference.
     for it in handovers.iter_mut().filter(|_| size.is_resized) {
         let lacking = size.lacking(books, it.pack.as_slice(), LeafIndex(row.position))?;
-        if size.is_sold(it.units, lacking) {
+        if size.is_sold(books, row, lacking)? {
             it.units += row.movements.packs.dispensed.signum() * lacking;
         }
     }

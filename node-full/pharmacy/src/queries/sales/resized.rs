@@ -3,12 +3,13 @@
 //!
 //! The ledger keeps the units with which each pack moved. So a pack of an earlier size counts with the difference.
 
-use super::movements::Books;
+use super::{handovers, movements::Books};
 use crate::domain::{
     medicines::{
         service::{links, own},
         types::quantity::PackContents,
     },
+    pack_history::is_in_units,
     stock::{
         counted::service::{batch::signed, totals},
         inventory::{
@@ -94,8 +95,7 @@ impl LineSize {
         let lacking = self.lacking(books, &named, at)?;
         let Act::PackSizeCorrect(fields) = &act else {
             let mut flows = scale(lacking, count);
-            let of_one = row.movements.units(&row.key, self.contents).dispensed / packs.dispensed.abs().max(1);
-            if !self.is_sold(of_one, lacking / count) {
+            if flows.dispensed != 0 && !self.is_sold(books, row, lacking / count)? {
                 flows.adjusted -= std::mem::take(&mut flows.dispensed);
             }
             return Ok(flows);
@@ -104,10 +104,17 @@ impl LineSize {
         Ok(StockFlows { adjusted: still_lacking - lacking, ..scale(still_lacking, count) })
     }
 
-    /// Returns true if the `lacking` units of a pack went with the dispensing of `units` that emptied it. Those of an opened
-    /// pack may still be in it, so they are a loss until a stocktake finds them.
-    pub(super) fn is_sold(self, units: i64, lacking: i64) -> bool {
-        lacking <= 0 || units.unsigned_abs() + lacking.unsigned_abs() >= self.contents.size()
+    /// Returns true if the `lacking` units of a pack went with the dispensing that a row makes or undoes. If staff took single
+    /// units, the others may still be in the pack, so they are a loss until a stocktake finds them.
+    pub(super) fn is_sold(self, books: &Books, row: &CardRow, lacking: i64) -> Result<bool> {
+        if lacking <= 0 {
+            return Ok(true);
+        }
+        let Books { book, member, .. } = books;
+        let units = row.movements.units(&row.key, self.contents).dispensed / row.movements.packs.dispensed.abs().max(1);
+        let dispensing = handovers::of_row(book, *member, row, units)?.pop();
+        let is_counted_out = dispensing.map_or(Ok(false), |it| is_in_units(book.rows(), *member, &it.id))?;
+        Ok(!is_counted_out && units.unsigned_abs() + lacking.unsigned_abs() >= self.contents.size())
     }
 
     /// Sums the units by which these packs were smaller just before `position`.

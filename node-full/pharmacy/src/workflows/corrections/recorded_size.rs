@@ -3,7 +3,7 @@
 use crate::{
     domain::{
         medicines::service::own::{self, CONVERTED_SIZES},
-        pack_history::{HistoryReader, LOOSE_RETURNS},
+        pack_history::{HistoryReader, LOOSE_RETURNS, is_in_units},
         stock::{
             counted::service::{batch::Batch, returned_boxes, writer::JournalWriter},
             inventory::service::book::{Location, StockBook},
@@ -65,7 +65,9 @@ pub(super) fn note_size(journal: &JournalWriter<'_>, batch: &Batch, size: u16) -
         let (pack, id) = &key;
         if pack.product == batch.product && index.lot_of(pack)?.is_some_and(|it| it.lot == batch.lot) {
             let history = HistoryReader::new(&index).read(pack)?;
-            if history.find(id).is_some_and(|it| it.head.member == booking.member && it.full == units && units > 1) {
+            if history.find(id).is_some_and(|it| it.head.member == booking.member && it.full == units && units > 1)
+                && (size < units || !is_in_units(tx, booking.member, id)?)
+            {
                 LOOSE_RETURNS.insert(tx, &key, &(size, request))?;
             }
         }

@@ -11,7 +11,7 @@ use crate::{
             service::own,
             types::quantity::{BaseUnit, PackContents},
         },
-        pack_history::HistoryReader,
+        pack_history::{HistoryReader, STATED_UNITS},
         prescriptions::{
             check::{Finding, check},
             list::{self, Selection},
@@ -109,8 +109,10 @@ impl Handout<'_> {
         let index = LedgerIndex::new(&view);
         let mut goods =
             Goods { product: &pack.product, lot: None, contents: PackContents::default(), units: 1, counted_box: None };
-        if !(self.is_checked() || self.settings.requires_countersigner || self.late.is_some())
-            || index.quantity_left(pack)?.is_none()
+        let left = index.quantity_left(pack)?;
+        let is_emptied = self.is_in_units() && amount.map(NonZeroU16::get) == left;
+        if !(self.is_checked() || self.settings.requires_countersigner || self.late.is_some() || is_emptied)
+            || left.is_none()
         {
             return Ok((amount, goods));
         }
@@ -212,8 +214,16 @@ impl Handout<'_> {
             return Ok(Err(problem));
         }
         self.note_late(link.transaction(), goods, objection)?;
+        if self.is_in_units() && goods.units > 1 && goods.units == goods.contents.size() {
+            STATED_UNITS.insert(link.transaction(), &(member, self.call.id), &())?;
+        }
         link.save(notes, fill.map(|fill| (self.call.id, fill)))?;
         RequestActor::insert(link.transaction(), &self.call, false).map(Ok)
+    }
+
+    /// Returns true if staff have asked for a number of base units, and not for a pack or for all that is left.
+    fn is_in_units(&self) -> bool {
+        self.request.amount.is_some() || self.request.quantity.is_some_and(|it| it.unit != BaseUnit::Pack)
     }
 
     /// Returns the check's finding, or `None` if the request names a line that is not the patient's.

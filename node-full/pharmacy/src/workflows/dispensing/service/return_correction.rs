@@ -96,7 +96,7 @@ impl ReturnCorrection<'_> {
         let current = journal.batch_of_pack(&pack, dispensing.full, site)?;
         let batch = if current.lot.is_same(&booked.lot) { booked } else { current };
         let change = self.append(journal, &batch, Some(&pack))?;
-        let size = journal.stock(&batch, site)?.contents.size();
+        let size = returns::whole_size(journal, (&batch, site), dispensing)?;
         let right = returns::counted_units(loose, dispensing.full, size).checked_add_signed(change);
         let possible = 0..=loose.saturating_add(dispensing.outstanding());
         let units = possible.rev().find(|it| Some(returns::counted_units(*it, dispensing.full, size)) == right);

@@ -7,10 +7,10 @@ use super::{completed, counted, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::own,
-        pack_history::{HistoryReader, LOOSE_RETURNS},
+        pack_history::{DispensingEvent, HistoryReader, LOOSE_RETURNS, is_in_units},
         stock::counted::{
             service::{
-                batch::Amount,
+                batch::{Amount, Batch},
                 dispensing::Reversal,
                 location,
                 writer::{self, JournalWriter},
@@ -118,10 +118,21 @@ fn append(
         return Err(Problem::new(if outstanding == 0 { Rule::UndoNothing } else { Rule::QuantityOver }));
     }
     let batch = journal.batch_of_pack(pack, dispensing.full, site)?;
-    let units = counted_units(amount, dispensing.full, journal.stock(&batch, site)?.contents.size());
+    let units = counted_units(amount, dispensing.full, whole_size(journal, (&batch, site), dispensing)?);
     journal.append_patient_return((&batch, site), (id, Some(pack)), units, late)?;
     journal.reopen_mixes(&batch, site, dispensing.head.time.0)?;
     set_loose(journal, key, earlier + amount)
+}
+
+/// Returns the counted units that a dispensing's full pack stands for.
+pub(super) fn whole_size(
+    journal: &JournalWriter<'_>,
+    (batch, site): (&Batch, SiteId),
+    dispensing: &DispensingEvent,
+) -> Result<u64, Problem> {
+    let size = journal.stock(batch, site)?.contents.size();
+    let is_counted_out = is_in_units(journal.tx, journal.booking.member, &dispensing.id)?;
+    Ok(if is_counted_out { size.min(dispensing.full.into()) } else { size })
 }
 
 /// Converts units of a pack that had `full` of them into counted stock. A whole pack stays one, also if it was registered

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::own::{self, BatchKey},
-    pack_history::{HistoryReader, LOOSE_RETURNS},
+    pack_history::{HistoryReader, LOOSE_RETURNS, is_in_units},
     stock::counted::types::{EntryDetails, EntryKind},
     stock::late::LateEntry,
 };
@@ -68,7 +68,8 @@ impl JournalWriter<'_> {
 /// Returns the units that may remain in a pack which the ledger has as emptied in parts, because its size was too small.
 pub(crate) fn possible_rest(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<u16, Problem> {
     let history = HistoryReader::new(index).read(pack)?;
-    let is_opened = history.dispensings.last().is_some_and(|it| it.head.member == member && it.amount < it.full);
+    let Some(last) = history.dispensings.last().filter(|it| it.head.member == member) else { return Ok(0) };
+    let is_opened = last.amount < last.full || is_in_units(index.view(), member, &last.id)?;
     let is_counted = SURPLUSES.contains(index.view(), &(member, pack.clone()))?;
     let size = own::converted_size(index, member, pack)?.filter(|_| is_opened && !is_counted);
     Ok(size.map_or(0, |size| size.saturating_sub(history.full)))
