@@ -58,7 +58,7 @@ test("the regulator counts goods once on their way back, and sees the surplus th
 
 test("a buyer who has booked another batch than was shipped gets a task", async (t) => {
   await deliver("PO-DISPUTE", "0690123400042", "B2");
-  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?view=tasks" });
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?tab=tasks" });
   await shows(page, "The other party of order PO-DISPUTE has another batch number");
   await checkScreen(page, "batch-disputed");
 });
@@ -69,10 +69,10 @@ test("a pharmacist converts scanned boxes to their corrected pack size", async (
   await asked(node, "/v1/goods-in", { lines: [{ code: gs1(product, "S1", "BOX1"), medicine }] }, buyer);
   const { info } = await asked(node, `/v1/medicines/details?product=${product}`, undefined, buyer);
   await asked(node, "/v1/medicines/change", { ...info, product, pack_size: "20 tablets" }, node.demo.tokens.qa);
-  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?view=tasks" });
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?tab=tasks" });
   await row(page, "Sizol").getByRole("button", { name: "Convert" }).click();
   await fill(page, { Reason: "Typo" });
-  await click(page, "Convert");
+  await click(page, "Confirm");
   await row(page, "Sizol").waitFor({ state: "hidden" });
   const { lines } = await asked(node, `/v1/stock/lines?product=${product}`, undefined, buyer);
   assert.deepEqual(
