@@ -87,9 +87,10 @@ impl LineSize {
         let mut named = history::packs_at(&index, items::affected_by(&act), at)?;
         named.retain(|pack| pack.product == row.key.product);
         // An event can name several batches, and a pack may have changed its batch since.
-        let is_of_row =
-            |pack: &&PackId| books.book.pack(pack).is_ok_and(|it| it.is_some_and(|it| it.lot == row.key.lot));
-        let own = Vec::from_iter(named.iter().filter(is_of_row).cloned());
+        let mut own = Vec::new();
+        for pack in &named {
+            own.extend(books.book.pack(pack)?.filter(|it| it.lot == row.key.lot).map(|_| pack.clone()));
+        }
         let named = if own.is_empty() { named } else { own };
         let count = signed(named.len() as u64).max(1);
         let lacking = self.lacking(books, &named, at)?;
