@@ -220,13 +220,17 @@ pub(crate) fn derive_like_previous(
     }
     let path = paths.pack(id);
     let Ok(Leaf::Pack(pack)) = Leaf::from_value(source.find(&path).ok()??) else { return None };
-    let is_same_unit = matches!((pack.place, known.place), (PackLocation::Holder(_), PackLocation::Holder(_)))
-        || pack.place == known.place;
-    let is_same_origin =
-        pack.lot == known.lot && pack.registering_key == known.registering_key && pack.registered == known.registered;
-    let mut facts = (is_same_unit && is_same_origin).then(|| previous.clone())?;
+    let mut facts =
+        (needs_same_leaves(&pack, known) && pack.registered == known.registered).then(|| previous.clone())?;
     *facts.packs.first_mut()? = RegisteredPack { path, leaf: PackLeaf::Live(pack) };
     Some(facts)
+}
+
+/// Returns true if two packs of one product refer to the same lot, key and logistic unit.
+pub(crate) fn needs_same_leaves(pack: &leaf::Pack, other: &leaf::Pack) -> bool {
+    let is_same_unit = matches!((pack.place, other.place), (PackLocation::Holder(_), PackLocation::Holder(_)))
+        || pack.place == other.place;
+    is_same_unit && pack.lot == other.lot && pack.registering_key == other.registering_key
 }
 
 /// Fetches the leaves required by the pack or alias at `path` in a bucket.

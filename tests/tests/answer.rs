@@ -8,7 +8,7 @@ use medproof_core::{
     },
     encoding::Message as _,
     leaf::State,
-    plain::{Client, scan_codes},
+    plain::{Client, Policy, scan_codes},
     verdict::Purpose,
 };
 use medproof_tests::{
@@ -24,6 +24,41 @@ fn item(scan: &str) -> CheckItem {
 
 fn shows_recall(answer: &Assessment) -> bool {
     answer.recall.is_some() || answer.recalled_batches.iter().any(|recall| recall.batch.as_deref() == Some(LOT))
+}
+
+#[test]
+fn each_purpose_gets_the_verdict_of_its_own_verification() {
+    let mut device = Device::default();
+    device.world.set_pack(1, "MOVING", State::InTransit);
+    let packs = ["ON-THE-SHELF", "GIVEN-OUT", "MOVING"].map(|serial| pack_code(1, serial));
+    let mut compared = 0;
+    for scan in packs.iter().chain(&AMBIGUOUS_SCANS.map(|it| it.text())) {
+        device.run(vec![item(scan)], CheckMode::Exact);
+        let report = device.reports[0].clone();
+        if report.verdicts[0].axes.identifier != "registered" {
+            continue;
+        }
+        let mut client =
+            Client::resume(&device.world.chains.anchor.to_bytes(), device.memory.as_ref().unwrap()).unwrap();
+        let expected = Purpose::ALL.map(|purpose| {
+            let policy = Policy {
+                purpose: purpose.name().into(),
+                mode: "online".into(),
+                max_age_online_ms: None,
+                max_age_carried_ms: None,
+                clock_tolerance_ms: None,
+            };
+            client.settle(scan, report.finding.proof.as_ref().unwrap(), device.world.now_ms, &policy).unwrap().verdict
+        });
+        assert_eq!(report.verdicts, expected, "{scan}");
+        for mode in [CheckMode::Standard, CheckMode::Together] {
+            device.run(vec![item(scan)], mode);
+            let results = Vec::from_iter(device.reports[0].verdicts.iter().map(|it| it.overall));
+            assert_eq!(results, expected.each_ref().map(|it| it.overall), "{scan} {mode:?}");
+        }
+        compared += 1;
+    }
+    assert!(compared > packs.len());
 }
 
 #[test]

@@ -144,6 +144,26 @@ fn nothing_that_the_packs_require_is_left_out() {
 }
 
 #[test]
+fn every_case_of_the_packs_is_required() {
+    let mut fixture = Fixture::new();
+    for case in 0..50 {
+        fixture.ledger.add_pallet(1, case, &[format!("S{case}"), format!("S{}", case + 50)]);
+    }
+    fixture.block = fixture.ledger.seal(1_000);
+    let whole = fixture.bucket(1, "S3", 32);
+    assert_eq!(fixture.verify(&pack_scan(1, "S3"), &whole).0, Overall::Ok);
+    let paths = whole.state.as_state_proof().leaves().map(|(path, _)| path);
+    let required = Vec::from_iter(paths.filter(|path| !whole.prefix.contains(path)));
+    assert!(required.len() > 50);
+    for left_out in &required {
+        let queried = Vec::from_iter(required.iter().copied().filter(|path| path != left_out));
+        let state = fixture.ledger.tree.prove_bucket(&whole.prefix, &queried).expect("a bucket");
+        let verdict = fixture.verify(&pack_scan(1, "S3"), &Bucket { state, ..whole.clone() });
+        assert_eq!(verdict, cannot_tell("trust.proof.incomplete"));
+    }
+}
+
+#[test]
 fn a_leaf_of_another_kind_under_the_prefix_is_refused() {
     let mut fixture = Fixture::new();
     let path = fixture.ledger.paths().pack(&pack_id(1, "S3"));

@@ -9,13 +9,14 @@ use crate::{
     encoding::Message,
     facts::{self, LedgerDataForScan},
     header::UnixMillis,
-    leaf::LeafPathBuilder,
+    leaf::{Leaf, LeafPathBuilder},
     proof::LookupKey,
     scan::{Scan, ScanInterpretation},
     state::{Path, Prefix},
     trust_error::BoxedTrustError,
     verdict::{Policy, Verdict, VerifiedLedgerData, flag_possible_typo, judge},
 };
+use alloc::vec::Vec;
 
 impl Client {
     /// Returns the bucket prefix to request for a scanned pack: the first `len_bits` bits of its path.
@@ -87,12 +88,22 @@ fn bucket_facts(
         _ => return Err(TrustError::BucketRefused.into()),
     }
     let mut is_newer = facts.newer;
+    let mut derived = Vec::new();
     for (path, value) in proof.leaves().filter(|(path, _)| bucket.prefix.contains(path)) {
+        if let Ok(Leaf::Pack(pack)) = Leaf::from_value(value) {
+            if derived.iter().take(MAX_COMPARED_PACKS).any(|known| facts::needs_same_leaves(&pack, known)) {
+                continue;
+            }
+            derived.push(pack);
+        }
         is_newer |= facts::derive_pack(paths, &path, value, &mut recorder)?.newer;
     }
     if !is_newer {
-        let requested: alloc::vec::Vec<Path> = recorder.into_requested();
+        let requested: Vec<Path> = recorder.into_requested();
         bucket.state.check_exact(&bucket.prefix, &requested).map_err(TrustError::State)?;
     }
     Ok(facts)
 }
+
+/// Maximum number of earlier packs that a pack is compared with, so that the time stays linear.
+const MAX_COMPARED_PACKS: usize = 32;

@@ -28,7 +28,9 @@ pub(super) fn replace_names(text: &[u8]) -> Option<Vec<u8>> {
 
 /// Returns the control character spelled out at the start of `text`, and the length of that spelling.
 fn control_at(text: &[u8]) -> Option<(u8, usize)> {
-    if !matches!(text.first(), Some(b'{' | b'<' | b'[' | b'(' | b'%' | b'\\' | b'&' | b'^' | 0xe2 | 0xef)) {
+    if !matches!(text.first(), Some(b'{' | b'<' | b'[' | b'(' | b'%' | b'\\' | b'&' | b'^' | 0xe2 | 0xef))
+        || matches!(text, [b'(', b'0'..=b'9', ..])
+    {
         return None;
     }
     NAMES.iter().find_map(|(names, control)| {

@@ -21,12 +21,21 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepa
     if is_digit_first && text.iter().all(|c| is_layout_independent(*c)) {
         return variants;
     }
+    // A layout that moves the key of an intact notation's marker cannot have typed it: the result would be no code.
+    let marker = match text {
+        [b'(', b'0'..=b'9', ..] => Some(b'('),
+        [b'h', b't', b't', b'p', ..] if is_readable => Some(b'/'),
+        _ => None,
+    };
     for (at, layout) in LAYOUTS.iter().enumerate() {
         let has_digits = at < UNSHIFTED_DIGIT_LAYOUTS;
         // The remaining layouts need Shift for digits, so they turn a scan's leading digit into another character. They
         // cannot have produced a text that starts with a digit.
         if !has_digits && is_digit_first {
             break;
+        }
+        if marker.is_some_and(|marker| key_of(marker.into(), layout) != Some(marker)) {
+            continue;
         }
         if let Some(typed) = undo_layout(text, layout, has_digits) {
             let repair = match *layout {
@@ -150,6 +159,22 @@ const LAYOUTS: [&str; 19] = [
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_layout_that_moves_the_marker_gives_no_code() {
+        use crate::scan::{ParseMode, notation, restore};
+        for (text, marker) in
+            [("(01)09504000059101(21)AZ-1", b'('), ("https://id.gs1.org/01/09504000059101/21/AZ-1", b'/')]
+        {
+            let skipped = LAYOUTS.into_iter().filter(|layout| key_of(marker.into(), layout) != Some(marker));
+            let typed = Vec::from_iter(skipped.filter_map(|layout| undo_layout(text.as_bytes(), layout, false)));
+            assert!(typed.len() > 10);
+            for typed in typed {
+                assert!(notation::read(&typed, ParseMode::Tolerant).is_err());
+                assert!(restore::restored(&typed).is_ok_and(|readings| readings.is_empty()));
+            }
+        }
+    }
 
     #[test]
     fn common_keys_are_the_same_on_all_keyboards_with_digits() {

@@ -65,6 +65,7 @@ pub(crate) fn judge_unchecked(trust: TrustStatus, identifier: IdentifierStatus) 
         pack: None,
         as_of: None,
         listed: ListedLots::default(),
+        by_purpose: Vec::new(),
     }
 }
 
@@ -115,6 +116,12 @@ pub(crate) fn judge(
     if is_newer && overall != Overall::DoNotUse {
         overall = Overall::CannotTell;
     }
+    let mut by_purpose = Vec::new();
+    if policy.has_all_purposes && matches!(identifier, IdentifierStatus::Registered(_)) {
+        for purpose in Purpose::ALL {
+            by_purpose.push(judge(reading, checked, now, &Policy::new(purpose, policy.mode)));
+        }
+    }
     Verdict {
         overall,
         reasons: judged.reasons,
@@ -129,6 +136,7 @@ pub(crate) fn judge(
         pack: pack_details(facts),
         as_of: Some(checked.as_of),
         listed: ListedLots::of(facts),
+        by_purpose,
     }
 }
 

@@ -85,6 +85,16 @@ pub struct Verdict {
     pub as_of: Option<BlockHeightAndTime>,
     /// The restricted lots that the leaf of a recorded product lists.
     pub(crate) listed: ListedLots,
+    /// The verdicts in the order of [`Purpose::ALL`], if the policy asked for them. The purpose only matters for
+    /// something that is registered, so anything else has none.
+    pub(crate) by_purpose: Vec<Self>,
+}
+
+impl Verdict {
+    /// Returns the verdict for another purpose. The policy must have asked for all purposes.
+    pub(crate) fn for_purpose(&self, purpose: Purpose) -> &Self {
+        self.by_purpose.get(purpose as usize).unwrap_or(self)
+    }
 }
 
 #[cfg(test)]

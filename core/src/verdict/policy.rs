@@ -65,6 +65,8 @@ pub struct Policy {
     pub max_age_carried_ms: u64,
     /// Maximum time a header may be ahead of this device's clock.
     pub clock_tolerance_ms: u64,
+    /// Whether the verdict also carries those for the default policy of every purpose.
+    pub(crate) has_all_purposes: bool,
 }
 
 impl Policy {
@@ -77,7 +79,13 @@ impl Policy {
             max_age_online_ms: 5 * 60_000,
             max_age_carried_ms: purpose.default_max_age_carried_ms(),
             clock_tolerance_ms: 30_000,
+            has_all_purposes: false,
         }
+    }
+
+    /// Asks for the verdicts of all purposes, so that the proof is verified only once.
+    pub(crate) const fn with_all_purposes(self) -> Self {
+        Self { has_all_purposes: true, ..self }
     }
 
     /// Returns the maximum proof age for the policy's mode.

@@ -11,7 +11,7 @@
 //!
 //! In every other case, the scan stays ambiguous.
 
-use super::{IdentifierStatus, MatchOutcome, Overall, TrustStatus, Verdict, codes, judge_unchecked};
+use super::{IdentifierStatus, MatchOutcome, Overall, Purpose, TrustStatus, Verdict, codes, judge_unchecked};
 use crate::scan::ScanInterpretation;
 use alloc::vec::Vec;
 
@@ -46,6 +46,12 @@ pub fn settle(readings: &[ScanInterpretation], verdicts: &[Verdict]) -> Resolved
     let mut verdict = flag_possible_typo(reading, verdict.clone());
     if found.is_some() && readings.len() > 1 {
         verdict.reasons.push(codes::READ_AS);
+    }
+    // The interpretations can agree for one purpose and differ for another.
+    for (purpose, settled) in Purpose::ALL.iter().zip(&mut verdict.by_purpose).filter(|_| readings.len() > 1) {
+        let mut judged = Vec::new();
+        verdicts.iter().for_each(|verdict| judged.push(verdict.for_purpose(*purpose).clone()));
+        *settled = settle(readings, &judged).verdict;
     }
     ResolvedVerdict { verdict, reading: Some(reading.clone()) }
 }

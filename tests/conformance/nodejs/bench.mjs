@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { sha256 } from "@noble/hashes/sha2.js";
+import { checkTasks } from "./bench_checks.mjs";
 
 const ROUNDS = 100;
 const WARM_UP_ROUNDS = 20;
@@ -21,6 +22,8 @@ const POLICY = { purpose: "dispenser", mode: "online" };
 /** How many times as long noble takes, on one machine in one run. */
 const FIRST_AT_LEAST = 10;
 const NEXT_AT_LEAST = 1.5;
+/** The most that a whole check may take, in next verdicts. */
+const MAX_CHECK_RATIO = 20;
 
 async function main([packageFolder, fixtureFile]) {
   if (!fixtureFile) {
@@ -29,7 +32,7 @@ async function main([packageFolder, fixtureFile]) {
   }
   const fixture = JSON.parse(readFileSync(fixtureFile));
   const { load } = await import(pathToFileURL(join(packageFolder, "dist/node.js")));
-  const tasks = prepare(await load(), fixture);
+  const tasks = { ...(await checkTasks(packageFolder, fixture)), ...prepare(await load(), fixture) };
   const times = await interleave(tasks);
   return report(times) ? 0 : 1;
 }
@@ -106,7 +109,7 @@ async function interleave(tasks) {
     for (const [name, task] of Object.entries(tasks)) {
       const time = await timed(name, task, calls[name]);
       if (round >= 0) times[name].push(time);
-      else calls[name] = Math.max(1, Math.round(BATCH_US / time));
+      else calls[name] = Math.max(task.minCalls ?? 1, Math.round(BATCH_US / time));
     }
   }
   return times;
@@ -151,7 +154,11 @@ function report(times) {
     console.log(`${isKept ? "kept  " : "MISSED"} ${verdict} verdict: noble takes ${ratio.toFixed(1)} times as long, and has to take ${least}`);
     return isKept;
   });
-  return holds.every((isKept) => isKept);
+  const checkRatio = median("check, pack") / median("next, ours");
+  const isCheckFast = checkRatio <= MAX_CHECK_RATIO;
+  console.log(`${isCheckFast ? "kept  " : "MISSED"} a check takes ${checkRatio.toFixed(1)} next verdicts, and may take ${MAX_CHECK_RATIO}`);
+  console.log(`       checkMany takes ${(median("checkMany, pallet") / median("pallet, ours")).toFixed(1)} times the pallet's verdicts`);
+  return isCheckFast && holds.every((isKept) => isKept);
 }
 
 function summarise(all) {

@@ -5,17 +5,20 @@
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
+    bundle::Bundle,
     certificate::precommit_message,
     encoding::{Message, WireFormat},
     identity::MemberId,
     keys::KeyNumber,
+    leaf::Product,
     proof::{Proof, QrProof},
     state::{Path, TerminalNodeContents},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials, pallet_serials},
     ledger::{CertifiedHeader, Ledger, TestValidators},
-    stock::{LOT, pack_id, pack_scan, product_code, unit_scan},
+    safety::recall,
+    stock::{self, LOT, amoxicillin, gtin, pack_id, pack_scan, product_code, unit_scan},
 };
 use serde_json::{Value, json};
 use std::{path::PathBuf, process::ExitCode};
@@ -36,6 +39,9 @@ fn main() -> ExitCode {
 
 fn fixture() -> Value {
     let mut ledger = large_ledger(1 << 20, TestValidators::new("bench", &[1; 10]));
+    ledger.put_product(1, Product { info_hash: amoxicillin().hash(), ..stock::product() });
+    ledger.start_safety_list();
+    ledger.put_safety_entry(recall(1, "RECALLED"));
     let anchor = ledger.anchor();
     let block = ledger.seal(1_000);
     let message = precommit_message(&ledger.chain_id, block.header.height(), 0, &block.header.hash());
@@ -46,13 +52,28 @@ fn fixture() -> Value {
             json!({"key": base64(&key.0), "signature": base64(&signature.0)})
         })
         .collect();
+    let pallet = pallet(&ledger, &block);
     json!({
         "now_ms": (block.header.time().0 + 1_000).to_string(),
         "anchor": base64(&anchor.to_bytes()),
         "message": base64(&message),
         "signatures": signatures,
         "packs": loose_serials(2).iter().map(|serial| pack(&ledger, &block, serial)).collect::<Vec<_>>(),
-        "pallet": pallet(&ledger, &block),
+        "responses": responses(&ledger, &block, &pallet["proof"]),
+        "pallet": pallet,
+    })
+}
+
+/// Returns a node's responses to a check of the pallet, by path.
+fn responses(ledger: &Ledger, block: &CertifiedHeader, proof: &Value) -> Value {
+    let list = ledger.prove_safety_list(block, &[ledger.paths().safety_slice(&product_code(1))], usize::MAX);
+    let product = ledger.prove(block, &[&format!("]d201{}", gtin(1))]).to_bytes();
+    let names = Bundle { proof: product, product: Some(amoxicillin()), issuer: None, chains: Vec::new() };
+    json!({
+        "/v1/updates": base64(&ledger.update(Vec::new(), block, None).to_bytes()),
+        "/v1/safety": base64(&list.to_bytes()),
+        "/v1/bundles": base64(&names.to_bytes()),
+        "/v1/proofs": proof,
     })
 }
 

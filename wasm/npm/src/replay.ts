@@ -19,14 +19,22 @@ export function replay(
   asked.set("language", /^zh\b/i.test(asked.get("language") ?? "") ? "zh" : "en");
   const [, response] =
     Object.entries(responses).find(([target]) => {
-      const { pathname, searchParams } = new URL(target, url.origin);
+      if (target.split("?")[0] !== url.pathname.slice(1)) return false;
       const isAsked = ([name, value]: [string, string]): boolean => bare(asked.get(name) ?? "") === bare(value);
-      return pathname === url.pathname && [...searchParams].every(isAsked);
+      return [...new URL(target, url.origin).searchParams].every(isAsked);
     }) ?? [];
   if (!response) return new Response(null, { status: 404 });
-  const bytes = Uint8Array.from(atob(response.body), (letter) => letter.charCodeAt(0));
+  const bytes = decode(response.body);
   if (response.status === 200) alter?.(bytes);
   return new Response(bytes, { status: response.status });
+}
+
+/** Decodes Base64. A loop is many times as fast as `Uint8Array.from`. */
+function decode(base64: string): Uint8Array<ArrayBuffer> {
+  const letters = atob(base64);
+  const bytes = new Uint8Array(letters.length);
+  for (let index = 0; index < bytes.length; index += 1) bytes[index] = letters.charCodeAt(index);
+  return bytes;
 }
 
 /** Drops a scanner's symbology identifier and the form of a typed barcode, so that those work too. */

@@ -124,7 +124,7 @@ impl Entry {
         let details = inquiry.details();
         self.report.attempts.extend_from_slice(&details.attempts);
         self.report.finding = inquiry.finding();
-        self.report.verdicts = inquiry.verdicts_by_purpose(client, now_ms).pop().unwrap_or_default();
+        self.report.verdicts = inquiry.verdicts_by_purpose().pop().unwrap_or_default();
         self.listed = inquiry.listed_lots(0);
         let is_open = self.report.verdicts.first().is_none_or(|verdict| verdict.overall == "cannot-tell");
         if is_open && self.report.finding.node.is_none() {
@@ -219,7 +219,7 @@ impl Entry {
         for (index, code) in codes.iter().enumerate() {
             let Ok(mut inquiry) = Inquiry::check_carried(code, "holder", proof) else { return };
             inquiry.begin(client, &[], Vec::new(), now_ms);
-            let verdicts = inquiry.verdicts_by_purpose(client, now_ms).pop().unwrap_or_default();
+            let verdicts = inquiry.verdicts_by_purpose().pop().unwrap_or_default();
             let Some(proved) = Proved::new(&verdicts, false, now_ms) else { continue };
             let is_candidate = index == 0 || proved.fits() || (proved.is_registered && self.reading.is_some());
             let rank = Some((proved.fits(), proved.is_registered));
@@ -291,7 +291,7 @@ pub(super) fn take_verdicts(
     let many = finding.many.take();
     finding.proof = None;
     let details = inquiry.details();
-    let mut verdicts = inquiry.verdicts_by_purpose(client, now_ms).into_iter();
+    let mut verdicts = inquiry.verdicts_by_purpose().into_iter();
     for (index, entry) in entries.iter_mut().enumerate() {
         let report = &mut entry.report;
         report.attempts.clone_from(&details.attempts);

@@ -5,7 +5,7 @@ use crate::{
     encoding::MessageType,
     plain::{Client, Opened, Reading, Settled, Verdict, read_scan, scan_codes, scan_parts},
     safety::SafetyList,
-    verdict::{self, Freshness, IdentifierStatus, ListedLots, Policy, ProofOrigin, codes, fits},
+    verdict::{self, Freshness, IdentifierStatus, Policy, ProofOrigin, codes, fits},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -103,8 +103,8 @@ pub(super) struct Findings {
     pub(super) details: InquiryDetails,
     /// The verdicts for a product (`None`) and some of its lots.
     pub(super) lots: Vec<(Option<String>, Verdict)>,
-    /// The lots that the product's leaf lists, for each scan.
-    pub(super) listed: Vec<ListedLots>,
+    /// The full verdict for each scan, or for the product.
+    pub(super) verdicts: Vec<verdict::Verdict>,
     pub(super) safety: Option<SafetyList>,
 }
 
@@ -128,6 +128,7 @@ pub(super) fn judge(
     now_ms: u64,
     policy: &Policy,
 ) -> (verdict::Verdict, Findings) {
+    let policy = &policy.with_all_purposes();
     let is_bucket = MessageType::Bucket.is_type_of(message);
     let is_bundle = MessageType::Bundle.is_type_of(message);
     if !is_bucket
@@ -142,7 +143,7 @@ pub(super) fn judge(
         if settled.verdict.identifier == IdentifierStatus::Ambiguous {
             findings.details.choices = choices(client, scan, message, now_ms, policy);
         }
-        findings.listed.push(settled.verdict.listed.clone());
+        findings.verdicts.push(settled.verdict.clone());
         return (settled.verdict, findings);
     }
     let opened = is_bundle.then(|| client.judge_bundle(scan, message, now_ms, policy));
@@ -152,8 +153,8 @@ pub(super) fn judge(
         None => client.judge(scan, message, now_ms, policy),
     };
     let finding = Finding { opened: opened.map(Opened::from), ..primary_finding(scan, &verdict) };
-    let listed = Vec::from([verdict.listed.clone()]);
-    (verdict, Findings { finding, listed, ..Findings::default() })
+    let verdicts = Vec::from([verdict.clone()]);
+    (verdict, Findings { finding, verdicts, ..Findings::default() })
 }
 
 /// Returns the codes of the interpretations that match the ledger, or of all interpretations if none matches.

@@ -27,7 +27,11 @@ impl Inquiry {
 
     /// Returns the lots that the product's leaf lists, for the scan at `index`.
     pub(crate) fn listed_lots(&self, index: usize) -> ListedLots {
-        self.best.as_ref().and_then(|(_, best)| best.listed.get(index)).cloned().unwrap_or_default()
+        self.best
+            .as_ref()
+            .and_then(|(_, best)| best.verdicts.get(index))
+            .map(|it| it.listed.clone())
+            .unwrap_or_default()
     }
 }
 
@@ -38,7 +42,9 @@ pub(super) fn judge_lots(client: &mut Client, product: &str, proof: &[u8], now_m
         for (lot, verdict) in
             &client.0.verify_lots(&product, proof, UnixMillis(now_ms)).map_err(|error| error.code())?
         {
-            findings.listed.extend(lot.is_none().then(|| verdict.listed.clone()));
+            if lot.is_none() {
+                findings.verdicts.push(verdict.clone());
+            }
             findings.lots.push((lot.as_ref().map(|lot| lot.as_str().into()), verdict.into()));
         }
         Ok(findings)

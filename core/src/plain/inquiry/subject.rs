@@ -187,7 +187,7 @@ impl ScanList {
     fn judge(&self, client: &mut Client, proof: &[u8], now_ms: u64) -> ResponseEvaluation {
         let mut details = InquiryDetails::default();
         let (verdicts, contents): (Vec<verdict::Verdict>, _) = if self.has_all_readings {
-            let (settled, contents) = client.judge_all(&self.texts, proof, now_ms, &self.policy);
+            let (settled, contents) = client.judge_all(&self.texts, proof, now_ms, &self.policy.with_all_purposes());
             details.readings = settled.iter().map(|settled| settled.reading.as_ref().map(Reading::from)).collect();
             (settled.into_iter().map(|settled| settled.verdict).collect(), contents)
         } else {
@@ -201,12 +201,11 @@ impl ScanList {
         let finding = Finding { many: Some(many), lookup: Some("exact"), ..Finding::default() };
         let checked = verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);
         let worst = checked.min_by_key(|verdict| ResponseQuality::of(verdict));
-        let listed = verdicts.iter().map(|verdict| verdict.listed.clone()).collect();
         ResponseEvaluation {
             rank: Rank::of(worst.map_or(ResponseQuality::Newest, ResponseQuality::of)),
-            findings: Some(Findings { finding, details, listed, ..Findings::default() }),
             problem: worst.and_then(problem),
             retry_reason: worst.and_then(retry_reason),
+            findings: Some(Findings { finding, details, verdicts, ..Findings::default() }),
         }
     }
 }

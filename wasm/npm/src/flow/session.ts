@@ -120,12 +120,18 @@ function saver(environment: Environment, client: Client, mayWrite: boolean): () 
     const memory = client.memory();
     environment.memory = memory;
     if (!mayWrite) return false;
-    const isSame = memory.length === written.length && memory.every((byte, index) => byte === written[index]);
-    if (!isStored || !isSame) await environment.storage.save(memory);
+    if (!isStored || !isSame(memory, written)) await environment.storage.save(memory);
     written = memory;
     return true;
   };
   return () => (queue = queue.then(write).catch(() => false));
+}
+
+/** Compares in a plain loop, because a state with the whole safety list has megabytes. */
+function isSame(left: Uint8Array, right: Uint8Array): boolean {
+  let index = 0;
+  while (index < left.length && left[index] === right[index]) index += 1;
+  return index === left.length && index === right.length;
 }
 
 /** Restores the saved client. Starts at the anchor if the state could not be loaded (`undefined`) or is damaged. */
