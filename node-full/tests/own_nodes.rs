@@ -53,6 +53,41 @@ fn a_recall_is_followed_to_its_end_although_a_holder_was_cut_off() {
 }
 
 #[test]
+fn a_recall_is_closed_only_on_current_figures() {
+    let mut net = Testnet::start_configured(1, 1, &[], "");
+    let [regulator, hospital] = [0, 1].map(|at| net.nodes[at].clone());
+    hospital.record("/v1/packs/register", "packs", &hospital.packs(&["A1".into()]));
+    let batch = format!("--product {} --lot L1", hospital.product());
+    let close = format!("recall close {batch}");
+    regulator.json(&format!("recall add {batch} --as regulator --yes"));
+    hospital.json(&format!("pack quarantine {}", hospital.scan("A1")));
+    hospital.json(&format!("recall complete {batch}"));
+    regulator.wait_for_output(&format!("recall progress {batch} --as regulator"), "declared");
+    net.send_command("stop 2");
+    assert!(regulator.output(&close).contains("did not answer just now: 1"));
+    net.send_command("start 2");
+    regulator.wait_for_output(&close, "The regulator closed");
+}
+
+#[test]
+fn an_invoice_that_has_not_arrived_is_reported_as_missing() {
+    let mut net = start();
+    let [seller, buyer] = [1, 2].map(|at| net.nodes[at].clone());
+    let line = format!("--line {}=2@10", seller.product());
+    buyer.json(&format!("order create --with 2 --number PO-1 --currency CNY {line}"));
+    seller.wait_for_output("order show PO-1", "CNY");
+    net.send_command("stop 3");
+    seller.json(&format!("order invoice PO-1 --number INV-1 {line}"));
+    for command in ["stop 2", "start 3"] {
+        net.send_command(command);
+    }
+    buyer.wait_for_output("order invoices PO-1", "have not reached this node: 1");
+    net.send_command("start 2");
+    buyer.wait_for_output("order invoices PO-1", "INV-1");
+    assert_eq!(buyer.json("order invoices PO-1")["missing"], 0);
+}
+
+#[test]
 fn a_recall_and_a_hold_from_an_outage_are_recorded_afterwards() {
     let mut net = start();
     let [validator, maker, other] = [0, 1, 2].map(|at| net.nodes[at].clone());

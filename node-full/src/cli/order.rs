@@ -197,13 +197,15 @@ fn batch_lines(context: &CommandContext, shipped: &ShippedBatches) -> Vec<String
     let rows = shipped.batches.iter().map(|it| {
         let [sent, in_transit, returning, back] =
             [it.shipped, it.in_transit, it.returning, it.taken_back].map(|packs| packs.to_string());
+        let opened =
+            |units: u64| context.output.phrase("order.opened-return", &[("count", &it.returning), ("units", &units)]);
         [
             it.number.clone(),
             labels.product(it.product.trim_start_matches("1:")),
             it.lot.clone(),
             sent,
             in_transit,
-            returning,
+            it.returning_units.map(opened).unwrap_or(returning),
             back,
         ]
     });
@@ -225,12 +227,14 @@ pub(super) fn cancel(
 pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
     let mut view = node.get(&billing_path(order, INVOICES.0), &[])?;
     let OrderInvoiceList { invoices } = typed(&view)?;
-    let CreditNoteList { credit_notes, .. } = typed(&node.get(&billing_path(order, CREDIT_NOTES.0), &[])?)?;
+    let CreditNoteList { credit_notes, missing, .. } = typed(&node.get(&billing_path(order, CREDIT_NOTES.0), &[])?)?;
     let all = invoices.iter().map(|it| (INVOICES.1, it)).chain(credit_notes.iter().map(|it| (CREDIT_NOTES.1, it)));
     let mut lines = all.map(|(title, it)| invoice_lines(context, title, it)).collect::<Vec<_>>().join(&String::new());
-    lines.extend(invoices.is_empty().then(|| context.output.phrase("word.no-rows", &[])));
+    lines.extend((missing > 0).then(|| context.output.phrase("order.missing-documents", &[("count", &missing)])));
+    lines.extend(lines.is_empty().then(|| context.output.phrase("word.no-rows", &[])));
     if let Some(fields) = view.as_object_mut() {
         fields.insert("credit_notes".into(), serde_json::json!(credit_notes));
+        fields.insert("missing".into(), missing.into());
     }
     Ok(CommandOutput::lines(lines, view))
 }

@@ -5695,6 +5695,11 @@ export interface components {
         CreditNoteList: {
             /** @description The credit notes whose documents this node has, oldest first. Their amounts are positive. */
             credit_notes: components["schemas"]["OrderInvoice"][];
+            /**
+             * Format: uint
+             * @description The number of invoices and credit notes whose documents have not reached this node.
+             */
+            missing: number;
             /** @description The invoices without the credited packs. One that is credited in full is left out. */
             net_invoices: components["schemas"]["OrderInvoice"][];
         };
@@ -10667,6 +10672,11 @@ export interface components {
              * @description The packs that the buyer has sent back, and that the seller has not received.
              */
             returning: number;
+            /**
+             * Format: uint64
+             * @description The base units in one of them, if that is opened.
+             */
+            returning_units?: number | null;
             /**
              * Format: uint32
              * @description The seller's member ID.

@@ -93,7 +93,13 @@ function BatchTable({ batches, showsOrder }: { batches: Batch[]; showsOrder: boo
           { title: common("batch"), value: ({ lot }) => lot, render: ({ lot }) => <Code>{lot}</Code> },
           !showsOrder && { title: t("sentByCount"), align: "right", value: ({ shipped }) => shipped },
           { title: t("inTransit"), align: "right", value: (batch) => batch.in_transit },
-          { title: t("returning"), align: "right", value: ({ returning }) => returning },
+          {
+            title: t("returning"),
+            align: "right",
+            value: ({ returning }) => returning,
+            render: ({ returning: count, returning_units: units }) =>
+              units ? t("openedReturn", { count, units }) : count,
+          },
           !showsOrder && { title: t("takenBack"), align: "right", value: (batch) => batch.taken_back },
           batches.some(isSeller) && { title: common("actions"), render: (batch) => isSeller(batch) && action(batch) },
         ]}

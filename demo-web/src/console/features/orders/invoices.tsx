@@ -1,7 +1,7 @@
 // The invoices and credit notes of an order, which the seller enters and both parties see.
 
 import { useQuery } from "@tanstack/react-query";
-import { Button, Card, Col, Form, Input, InputNumber, Row, Space } from "antd";
+import { Alert, Button, Card, Col, Form, Input, InputNumber, Row, Space } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
@@ -26,6 +26,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
   const [entering, setEntering] = useState<Kind>();
   const query = useQuery({ queryKey: ["invoices", order.id], queryFn: () => loadBilling(order.id) });
   const net = query.data?.net ?? [];
+  const missing = query.data?.missing ?? 0;
   const lineName = useLineNames(query.data?.rows.flatMap(({ lines }) => lines) ?? []);
   const isVoid =
     order.comparison === "not-compared" ||
@@ -59,10 +60,13 @@ export function Invoices({ order }: { order: Order }): ReactNode {
         )
       }
     >
+      {missing > 0 && (
+        <Alert className="spaced" type="warning" showIcon title={t("missingInvoices", { count: missing })} />
+      )}
       <Loaded query={query}>
         {({ rows: invoices }) =>
           invoices.length === 0 ? (
-            <span className="secondary">{t("noInvoices")}</span>
+            missing === 0 && <span className="secondary">{t("noInvoices")}</span>
           ) : (
             <DataTable
               rows={invoices}
@@ -106,13 +110,15 @@ export function Invoices({ order }: { order: Order }): ReactNode {
 }
 
 /** Loads the invoices followed by the credit notes, and what those leave of the invoices. */
-async function loadBilling(order: string): Promise<{ rows: (Invoice & { isCredit?: boolean })[]; net: Invoice[] }> {
+async function loadBilling(
+  order: string,
+): Promise<{ rows: (Invoice & { isCredit?: boolean })[]; net: Invoice[]; missing: number }> {
   const request = { params: { path: { order } } };
-  const [{ invoices }, { credit_notes: notes, net_invoices: net }] = await Promise.all([
+  const [{ invoices }, { credit_notes: notes, net_invoices: net, missing }] = await Promise.all([
     body(api.GET("/v1/orders/{order}/invoices", request)),
     body(api.GET("/v1/orders/{order}/credit-notes", request)),
   ]);
-  return { rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))], net };
+  return { rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))], net, missing };
 }
 
 const shipped = (line: Schema<"OrderLine">): number => line.in_transit + line.received;

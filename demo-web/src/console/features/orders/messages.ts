@@ -119,6 +119,10 @@ export const MESSAGES = defineMessages({
   cancelShipment: ["Cancel shipment", "撤销发货"],
 
   invoices: ["Invoices", "发票"],
+  missingInvoices: [
+    "Invoices or credit notes that have not reached this node: {count}",
+    "另有 {count} 张发票或红字发票，本节点尚未收到",
+  ],
   noInvoices: ["No invoice yet", "暂无发票"],
   enterInvoice: ["Enter invoice", "录入发票"],
   invoiceTitle: ["Invoice for order {number}", "为订单 {number} 录入发票"],
@@ -160,6 +164,7 @@ export const MESSAGES = defineMessages({
   sendByCount: ["Send by count", "按数量出库"],
   sentByCount: ["Sent by count", "已按数量出库"],
   differenceReason: ["Reason, if it differs from the order", "与订单不符的原因（相符的不填）"],
+  openedReturn: ["{count} (one opened, units: {units})", "{count}（其中 1 件已拆零，拆零数量 {units}）"],
   returning: ["On the way back", "退货在途"],
   takeBack: ["Take back", "销后退回"],
   takenBack: ["Taken back", "已收回"],

@@ -228,6 +228,8 @@ pub struct CreditNoteList {
     pub credit_notes: Vec<OrderInvoice>,
     /// The invoices without the credited packs. One that is credited in full is left out.
     pub net_invoices: Vec<OrderInvoice>,
+    /// The number of invoices and credit notes whose documents have not reached this node.
+    pub missing: usize,
 }
 
 /// The order that goods were compared with, and the result.
@@ -307,6 +309,9 @@ pub struct ShippedBatch {
     pub in_transit: u64,
     /// The packs that the buyer has sent back, and that the seller has not received.
     pub returning: u64,
+    /// The base units in one of them, if that is opened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub returning_units: Option<u64>,
     /// The packs that the seller has taken back.
     pub taken_back: u64,
 }

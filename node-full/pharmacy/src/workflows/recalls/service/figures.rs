@@ -14,7 +14,7 @@ use crate::{
             letters::{medicines::MedicineFinder, orders::Target},
             notices,
         },
-        stock::counted::{service::totals::totals, types::EntryKind},
+        stock::counted::service::totals::PackTotals,
         trade::service::orders::shipments,
     },
     workflows::{
@@ -96,10 +96,12 @@ impl Scope {
             packs.split_returns(surplus::recorded(node, member, self)?);
         }
         let has_patients = node.roles(member).unwrap_or_default().iter().any(|role| CARE_PROVIDERS.contains(role));
+        let without_serials =
+            with_counted.then(|| count_without_serials(node, member, self, &mut packs)).transpose()?;
         let mut holder = HolderProgress {
             member: member.0,
             packs,
-            without_serials: with_counted.then(|| count_without_serials(node, member, self)).transpose()?,
+            without_serials,
             patients: has_patients.then(|| count_patients(node, records, member, &self.target)).transpose()?,
             collection: Some(Collection::default()),
             ..HolderProgress::default()
@@ -201,16 +203,26 @@ fn count_patients(
     Ok(PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient, unidentified })
 }
 
-fn count_without_serials(node: &Node, member: MemberId, scope: &Scope) -> std::result::Result<RecallCounts, Problem> {
-    let sums = totals(&node.view(), member, &scope.batches)?;
-    let removed = |kinds: &[EntryKind]| u64::try_from(-kinds.iter().filter_map(|kind| sums.get(kind)).sum::<i64>());
+/// Counts the stock without serials, and takes the packs that patients have brought back into it off `packs`.
+fn count_without_serials(
+    node: &Node,
+    member: MemberId,
+    scope: &Scope,
+    packs: &mut RecallCounts,
+) -> std::result::Result<RecallCounts, Problem> {
+    let mut totals = PackTotals::default();
+    for (product, lot) in scope.lots() {
+        totals.add(&LedgerIndex::new(&node.view()), (member, product.clone(), lot.clone()))?;
+    }
+    packs.dispensed = packs.dispensed.saturating_sub(totals.from_serials);
+    let [returned, destroyed, other, dispensed] = totals.removed;
     let mut counts = RecallCounts {
-        on_hand: u64::try_from(sums.values().sum::<i64>()).unwrap_or(0),
+        on_hand: u64::try_from(totals.on_hand).unwrap_or(0),
         in_transit: shipments::between_parties(node, member, &scope.batches)?,
-        returned: removed(&[EntryKind::SupplierReturn]).unwrap_or(0),
-        destroyed: removed(&[EntryKind::WriteOff]).unwrap_or(0),
-        dispensed: removed(&[EntryKind::Dispense, EntryKind::Undo, EntryKind::PatientReturn]).unwrap_or(0),
-        other: removed(&[EntryKind::Adjustment]).unwrap_or(0),
+        returned,
+        destroyed,
+        dispensed,
+        other,
         ..RecallCounts::default()
     };
     if counts.returned > 0 {

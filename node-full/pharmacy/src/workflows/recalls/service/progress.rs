@@ -99,15 +99,20 @@ pub async fn close(
     request: &RecallEnding,
 ) -> Result<RecallProgress, Problem> {
     let node = submitter.node;
-    let OrderedRecall { target: (product, lot), closed_ms, .. } =
-        block_in_place(|| ordered(node, call.caller, request))?;
-    let read = || block_in_place(|| progress(node, records, call.caller, &product, lot.as_ref()));
-    if closed_ms.is_none() {
+    let recall = block_in_place(|| ordered(node, call.caller, request))?;
+    let (product, lot) = &recall.target;
+    let read = || block_in_place(|| progress(node, records, call.caller, product, lot.as_ref()));
+    if recall.closed_ms.is_none() {
         if !request.confirmed {
+            // A holder may have found stock or a patient since its declaration was fetched.
+            let silent = recall.fetch_all(node).await?;
             let holders = read()?.holders;
             let open = holders.iter().filter(|it| it.completed_ms.is_none()).count();
             if open > 0 {
                 return Err(unconfirmed("invalid.recall-unfinished").with("count", open));
+            }
+            if silent > 0 {
+                return Err(unconfirmed("invalid.recall-silent").with("count", silent));
             }
             require_no_gaps(&holders)?;
         }

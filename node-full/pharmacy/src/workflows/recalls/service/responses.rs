@@ -34,7 +34,7 @@ use medproof_platform::{
 use medproof_records::PatientRecordStore;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Fetches and sends responses, until the node stops.
 pub async fn run(node: &Node, records: &PatientRecordStore) {
@@ -73,6 +73,25 @@ impl OrderedRecall {
         node.db().write(FOLLOWED.name(), |tx| FOLLOWED.insert(tx, &self.position, &now_ms))
     }
 
+    /// Has every other node's response fetched now. Returns the number of members that have not answered in time.
+    pub(super) async fn fetch_all(&self, node: &Node) -> Result<usize> {
+        let asked_ms = node.clock().now().0;
+        node.db().write(FOLLOWED.name(), |tx| FOLLOWED.insert(tx, &self.position, &asked_ms))?;
+        let holders = remote_holders(node)?;
+        let start = Instant::now();
+        loop {
+            let mut silent = 0;
+            for holder in &holders {
+                let last = RECEIVED.get(&node.view(), &(self.position, *holder))?;
+                silent += usize::from(last.is_none_or(|it| it.time_ms < asked_ms));
+            }
+            if silent == 0 || start.elapsed() > FETCH_TIMEOUT {
+                return Ok(silent);
+            }
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
     /// Returns the response from a member's own node, unless the ledger shows more packs on its shelves.
     pub(super) fn received(
         &self,
@@ -102,6 +121,11 @@ fn readers(
 pub(super) fn possible_holders(node: &Node) -> Result<Vec<MemberId>> {
     let holders = members(node)?.into_iter().filter(|(_, roles)| roles.iter().any(|role| SUPPLY_CHAIN.contains(role)));
     Ok(holders.map(|(member, _)| member).collect())
+}
+
+fn remote_holders(node: &Node) -> Result<Vec<MemberId>> {
+    let served = node.author().members();
+    Ok(possible_holders(node)?.into_iter().filter(|it| !served.contains(it)).collect())
 }
 
 /// Counts the patients whom a holder has not reached, and the doses whose patient it does not know.
@@ -193,7 +217,7 @@ impl DocumentKind for Responses<'_> {
         let now_ms = node.clock().now().0;
         let served = node.author().members();
         let own = Vec::from_iter(members(node)?.into_iter().filter(|(member, _)| served.contains(member)));
-        let holders = Vec::from_iter(possible_holders(node)?.into_iter().filter(|it| !served.contains(it)));
+        let holders = remote_holders(node)?;
         let mut wanted = Vec::new();
         let mut ended = Vec::new();
         for row in FOLLOWED.all(&view) {
@@ -211,7 +235,7 @@ impl DocumentKind for Responses<'_> {
                 let is_due = end_ms.is_none_or(|end_ms| {
                     now_ms < end_ms + MAX_WAIT_MS && last.as_ref().is_none_or(|last| last.time_ms < end_ms)
                 });
-                let due_ms = last.filter(|_| end_ms.is_none()).map_or(0, |it| it.due_ms());
+                let due_ms = last.filter(|it| end_ms.is_none() && it.time_ms >= asked_ms).map_or(0, |it| it.due_ms());
                 let name = ResponseName { recall: position, holder: holder.0 };
                 wanted.extend(reader.filter(|_| is_due).map(|reader| (due_ms, reader, name)));
             }
@@ -256,6 +280,8 @@ pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64)> = Table::new("r
 /// The newest response of each holder to each recall.
 const RECEIVED: Table<(u64, MemberId), Json<Received>> = Table::new("recall-response");
 const MAX_INTERVAL_MS: u64 = 600_000;
+/// Maximum wait for new responses: two rounds of requests, and their replies.
+const FETCH_TIMEOUT: Duration = Duration::from_secs(12);
 /// The recalls whose responses this node fetches, each with the time at which somebody asked for them again.
 const FOLLOWED: Table<u64, u64> = Table::new("recall-followed");
 /// Maximum time for which a closed recall waits for a holder's last response: 30 days.

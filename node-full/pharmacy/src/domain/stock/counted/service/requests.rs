@@ -83,7 +83,9 @@ fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[Bo
     for (item, line) in lines.iter().enumerate() {
         let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
         let mut orders = entries.filter(|it| it.kind == EntryKind::Receipt).filter_map(|it| it.details.order);
-        if !orders.any(|order| purchase.is_named(&order)) {
+        if !orders.any(|order| purchase.is_named(&order))
+            && !purchase.patient_returns(journal.tx)?.iter().any(|(_, lot)| lot.is_same(&line.lot))
+        {
             return Err(invalid::value("order", line.lot.as_str(), "invalid.order-batch").extra("item", item));
         }
     }

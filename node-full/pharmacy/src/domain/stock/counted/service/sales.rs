@@ -56,6 +56,7 @@ pub fn ship(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, late: 
 pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, late: Option<&LateEntry>) -> Booked {
     commit(node, origin, (request, true), |journal, sale, lines, details| {
         let before = sale.counted_twice(journal.tx)?;
+        let overfilled = sale.overfilled_lots(journal.tx)?;
         append_lines(journal, lines, |journal, batch, line| {
             location::require_known(node, journal.tx, origin.member, line.site)?;
             let units = line.amount.units(journal.stock(batch, line.site)?.contents)?;
@@ -70,7 +71,10 @@ pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, l
             return Err(invalid::value("quantity", &excess.to_string(), "invalid.return-unannounced")
                 .extra("is_confirmable", true));
         }
-        Ok(())
+        match sale.overfilled_lots(journal.tx)?.iter().find(|it| !request.confirmed && !overfilled.contains(it)) {
+            Some((lot, _)) => Err(invalid::value("quantity", lot, "invalid.return-part").extra("is_confirmable", true)),
+            None => Ok(()),
+        }
     })
 }
 

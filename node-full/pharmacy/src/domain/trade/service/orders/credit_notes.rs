@@ -36,8 +36,10 @@ pub fn list(node: &Node, member: MemberId, name: &str) -> Result<CreditNoteList,
     let orders = &Orders::read(node)?;
     let head = find(orders, member, name, OrderRole::Either)?;
     let describe = |all: Vec<Invoice>| all.into_iter().filter_map(invoices::describe).collect();
+    let notes = invoices::read(orders, &head, CREDIT_NOTE)?;
     Ok(CreditNoteList {
-        credit_notes: describe(invoices::read(orders, &head, CREDIT_NOTE)?),
+        missing: notes.iter().filter(|it| it.lines.is_none()).count(),
+        credit_notes: describe(notes),
         net_invoices: describe(invoices::net(orders, &head)?),
     })
 }

@@ -16,6 +16,7 @@ use super::{
 use crate::domain::{
     medicines::service::{own, pack_contents},
     money::Money,
+    pack_history::has_loose_returns,
     trade::types::orders::Supplier,
 };
 use medproof_basics::{
@@ -202,9 +203,25 @@ impl Purchase {
     }
 
     /// Fails if the order has received fewer of these goods without serials, so that they cannot be returned under it.
-    /// Packs with serials are returned on the ledger, and would otherwise count twice.
+    /// Packs with serials are returned on the ledger, and would otherwise count twice, unless a patient has brought them back.
     pub(crate) fn check_return(&self, rows: &impl Readable, goods: Goods<'_>) -> Result<(), Problem> {
-        let returnable = self.returnable(rows)?;
+        let mut returnable = self.returnable(rows)?;
+        for (product, _) in self.patient_returns(rows)? {
+            *returnable.entry(self.key(&product)?).or_default() += 1;
+        }
+        self.require_within(&returnable, goods)
+    }
+
+    /// Lists the batch of each pack with a serial whose units a patient has returned, so that they are counted stock.
+    pub(crate) fn patient_returns(&self, rows: &impl Readable) -> Result<Vec<(ProductCode, Lot)>, Problem> {
+        let mut found = Vec::new();
+        for (pack, lot) in Tally::of(&self.orders, &self.order)?.dispensed_packs(&self.orders.index())? {
+            found.extend(has_loose_returns(rows, pack)?.then(|| (pack.product.clone(), lot)));
+        }
+        Ok(found)
+    }
+
+    fn require_within(&self, returnable: &BTreeMap<ProductCode, i64>, goods: Goods<'_>) -> Result<(), Problem> {
         let mut returned = BTreeMap::<ProductCode, i64>::new();
         for (item, (code, quantity)) in goods.iter().enumerate() {
             let product = self.key(code)?;
@@ -290,7 +307,7 @@ impl Purchase {
             }
             return self.book_receipt(tx, &Digest::ZERO, &goods, None);
         }
-        self.check_return(tx, &goods)?;
+        self.require_within(&self.returnable(tx)?, &goods)?;
         let booking = Booking { is_return: true, is_correction: true, ..self.booking(&goods) };
         Ok(open::mark(tx, &self.order.head, self.book(tx, &Digest::ZERO, &booking)?)?)
     }

@@ -16,7 +16,7 @@ use medproof_core::{
     leaf::{Leaf, MemberState},
 };
 use medproof_ledger::node::Node;
-use medproof_platform::api::{invalid, problem::Problem};
+use medproof_platform::api::{invalid, names::product_text, problem::Problem};
 use medproof_rules::Rule;
 use std::collections::BTreeMap;
 
@@ -97,14 +97,27 @@ impl Sale {
         Ok(progress.values().map(|it| -it.counted_in_transit.min(0)).sum())
     }
 
-    /// Fails if `rows` take back more of a product than was shipped, or more of a batch than either party has sent.
+    /// Lists the batches of which the seller has taken back more units than the buyer's opened pack had.
+    pub(crate) fn overfilled_lots(&self, rows: &impl Readable) -> Result<Vec<(String, i64)>, Problem> {
+        let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        Ok(tally.opened_returns()?.iter().filter(|it| it.loose < 0).map(|it| (it.lot.to_owned(), it.loose)).collect())
+    }
+
+    /// Fails if `rows` take back more of a product than was shipped, or more of a batch than either party has sent. Packs
+    /// with serials count once they have been dispensed, because the ledger cannot return those.
     pub(crate) fn check_returns(&self, rows: &impl Readable) -> Result<(), Problem> {
-        let Tally { seller, buyer, .. } = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        let Tally { seller, buyer, .. } = &tally;
         let mut kept = BTreeMap::<_, i64>::new();
         for it in &seller.batches {
             *kept.entry(seller.as_ordered(&it.product)?).or_default() += i64::from(it.sent) - i64::from(it.received);
         }
         for batch in seller.batches.iter().filter(|it| it.received > it.sent) {
+            let mut dispensed = tally.dispensed_packs(&self.orders.index())?;
+            dispensed.retain(|(pack, lot)| product_text(&pack.product) == batch.product && lot.as_str() == batch.lot);
+            if dispensed.len() as u64 >= (batch.received - batch.sent).into() {
+                continue;
+            }
             let is_announced = buyer.batches.iter().any(|it| it.lot == batch.lot && it.sent >= batch.received);
             if !is_announced || kept.get(&seller.as_ordered(&batch.product)?) < Some(&0) {
                 let problem = invalid::value("quantity", &batch.lot, "invalid.sale-return");

@@ -3,9 +3,9 @@
 use super::{
     Order, OrderRole, disputes, find,
     flows::{Flows, FlowsByBatch, sum_flows},
-    index::Orders,
+    index::{OrderHead, Orders},
     open, product_key, product_key_text,
-    statement::{FLOWS, SALES, StatementDelivery},
+    statement::{FLOWS, SALES, Statement, StatementDelivery},
     tally::Tally,
     view,
 };
@@ -46,9 +46,7 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
     for head in open::newest(orders, member, None) {
         let head = head?;
         let is_buyer = head.buyer == member;
-        let is_counted = head.steps.iter().copied().any(parties::is_statement)
-            || FLOWS.under(&orders.rows, &head.id).first()?.is_some();
-        if !is_counted && (is_buyer || !with_serials) {
+        if !has_counted_goods(orders, &head)? && (is_buyer || !with_serials) {
             continue;
         }
         let order = Order::load(orders, head)?;
@@ -66,22 +64,34 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
     Ok(all)
 }
 
-/// Counts the packs of some batches that a member has sold by count, and that are in nobody's stock under that number.
+/// Counts the packs of some batches that a member has sold or gets back by count, and that are in nobody's stock under that number.
 pub(crate) fn between_parties(
     node: &Node,
     seller: MemberId,
     batches: &[(ProductCode, Vec<Lot>)],
 ) -> Result<u64, Problem> {
-    let mut sales = Vec::new();
-    for (product, lot) in batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot))) {
-        sales.extend(SALES.under(&node.view(), &(seller, product.clone(), lot.clone())).keys());
+    let orders = &Orders::read(node)?;
+    let lots = || batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot)));
+    let mut sales = BTreeSet::new();
+    for (product, lot) in lots() {
+        for key in SALES.under(&node.view(), &(seller, product.clone(), lot.clone())).keys() {
+            sales.insert((product, lot, key?.3));
+        }
     }
-    let Some(orders) = &(!sales.is_empty()).then(|| Orders::read(node)).transpose()? else { return Ok(0) };
+    // Packs that were sold with serials come back by count if patients have returned them.
+    for head in open::newest(orders, seller, None) {
+        let head = head?;
+        if head.seller == Some(seller) && has_counted_goods(orders, &head)? {
+            let order = Order::load(orders, head)?;
+            let returns = Statement::of(orders, &orders.rows, &order, order.head.buyer)?.batches;
+            let is_returned = |lot: &Lot| returns.iter().any(|it| it.sent > 0 && is_same_lot(&it.lot, lot.as_str()));
+            sales.extend(lots().filter(|it| is_returned(it.1)).map(|(product, lot)| (product, lot, order.head.id)));
+        }
+    }
     let mut found = BTreeSet::new();
-    for sale in sales {
-        let (_, product, lot, id) = sale?;
+    for (product, lot, id) in sales {
         let order = Order::with_id(orders, id)?;
-        let code = product_key(&orders.index(), order.head.buyer, &order.as_ordered(&orders.index(), &product)?)?;
+        let code = product_key(&orders.index(), order.head.buyer, &order.as_ordered(&orders.index(), product)?)?;
         let tally = Tally::of(orders, &order)?;
         let flows = sum_flows(orders, &tally)?;
         let ShippedBatches { batches, disputes, .. } = describe(orders, &order, &tally, &flows)?;
@@ -98,15 +108,21 @@ pub(crate) fn between_parties(
     Ok(found.iter().map(|it| it.3).sum())
 }
 
+fn has_counted_goods(orders: &Orders, head: &OrderHead) -> Result<bool, Problem> {
+    Ok(head.steps.iter().copied().any(parties::is_statement) || FLOWS.under(&orders.rows, &head.id).first()?.is_some())
+}
+
 fn describe(orders: &Orders, order: &Order, tally: &Tally, flows: &FlowsByBatch) -> Result<ShippedBatches, Problem> {
     let Some(seller) = order.head.seller else { return Ok(ShippedBatches::default()) };
     let index = &orders.index();
     let progress = tally.progress(index, order.head.buyer, &|_| true)?;
+    let opened = tally.opened_returns()?;
     let mut batches = Vec::new();
     for ((product, _, has_serials), it) in flows {
         // The product's totals are the limit, because the parties may disagree about the batch.
         let total = progress.get(&product_key(index, order.head.buyer, product)?).copied().unwrap_or_default();
-        let returning = it.returned.saturating_sub(it.taken_back);
+        let opened = opened.iter().find(|one| !has_serials && one.product == *product && is_same_lot(one.lot, &it.lot));
+        let returning = it.returned.saturating_sub(it.taken_back) + u64::from(opened.is_some_and(|it| it.is_extra));
         batches.extend((it.shipped + it.taken_back + returning > 0).then(|| ShippedBatch {
             order: order.id_text(),
             number: order.label(),
@@ -117,6 +133,7 @@ fn describe(orders: &Orders, order: &Order, tally: &Tally, flows: &FlowsByBatch)
             shipped: it.shipped,
             in_transit: it.lacking().min(total.in_transit),
             returning: if *has_serials { returning } else { returning.min(total.counted_returning) },
+            returning_units: opened.and_then(|it| u64::try_from(it.loose).ok()).filter(|units| *units > 0),
             taken_back: it.taken_back,
             lot: it.lot.clone(),
         }));

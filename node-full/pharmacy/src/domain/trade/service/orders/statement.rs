@@ -53,6 +53,16 @@ pub(super) struct BatchFlow {
     pub(super) lot: String,
     pub(super) sent: u32,
     pub(super) received: u32,
+    /// The returned base units beyond whole packs, and those of a full pack. They count as one of the returned packs.
+    #[serde(default)]
+    pub(super) opened: Option<(u32, u32)>,
+}
+
+impl BatchFlow {
+    /// Returns the base units that the opened one of the returned packs lacks.
+    pub(super) fn lacking_units(&self) -> i64 {
+        self.opened.map_or(0, |(loose, size)| i64::from(size) - i64::from(loose))
+    }
 }
 
 impl Statement {
@@ -60,9 +70,17 @@ impl Statement {
     pub(super) fn of(orders: &Orders, rows: &impl Readable, order: &Order, party: MemberId) -> Result<Self, Problem> {
         let mut own = Self::default();
         for row in FLOWS.under(rows, &(order.head.id, party)) {
-            let ((.., product, lot), (sent, received)) = row?;
+            let (key, (sent, received)) = row?;
+            let opened = LOOSE_RETURNED.get(rows, &key)?;
+            let (.., product, lot) = key;
             let [sent, received] = [sent, received].map(|packs| u32::try_from(packs.max(0)).unwrap_or(u32::MAX));
-            own.batches.push(BatchFlow { product: product_text(&product), lot: lot.as_str().into(), sent, received });
+            own.batches.push(BatchFlow {
+                product: product_text(&product),
+                lot: lot.as_str().into(),
+                sent,
+                received,
+                opened,
+            });
         }
         if party == order.head.buyer {
             let booked = store::bookings(rows, order.head.id)?.into_iter().filter(|(_, it)| !it.is_reserved);
@@ -139,9 +157,9 @@ type FlowKey = (TradeId, MemberId, ProductCode, Lot);
 
 /// Adds `units` to a party's returns of a batch, and returns the change in the packs that hold them all.
 fn add_returned(tx: &Transaction<'_>, key: &FlowKey, units: i64, size: i64) -> NodeResult<i64> {
-    let before = LOOSE_RETURNED.get(tx, key)?.unwrap_or(0);
+    let before = LOOSE_RETURNED.get(tx, key)?.map_or(0, |(loose, _)| loose.into());
     let loose = (before + units).rem_euclid(size);
-    LOOSE_RETURNED.set(tx, key, (loose > 0).then_some(&loose))?;
+    LOOSE_RETURNED.set(tx, key, u32::try_from(loose).ok().filter(|it| *it > 0).zip(size.try_into().ok()).as_ref())?;
     Ok((before + units).div_euclid(size) + i64::from(loose > 0) - i64::from(before > 0))
 }
 
@@ -232,7 +250,7 @@ fn event(node: &Node, key @ (member, id): (MemberId, TradeId), request: &Digest)
 const NEWEST: Table<(MemberId, TradeId), (Digest, Digest)> = Table::new("order-statement");
 /// The packs that a party has sent and received.
 pub(super) const FLOWS: Table<FlowKey, (i64, i64)> = Table::new("order-counted-flow");
-/// The returned base units beyond whole packs.
-const LOOSE_RETURNED: Table<FlowKey, i64> = Table::new("order-counted-loose");
+/// The returned base units beyond whole packs, and those of a full pack.
+const LOOSE_RETURNED: Table<FlowKey, (u32, u32)> = Table::new("order-counted-opened");
 /// The first journal entry of each sale of a batch.
 pub(crate) const SALES: Table<(MemberId, ProductCode, Lot, TradeId), u64> = Table::new("order-counted-sale");

@@ -9,15 +9,16 @@ use super::{
     index::{Orders, RETURNS},
     movement_reader::{LoggedEvent, MovementReader},
     product_key,
-    statement::Statement,
+    statement::{BatchFlow, Statement},
     store,
     store::Booking,
 };
 use crate::domain::trade::types::orders::OrderNote;
 use medproof_basics::{clock, db::Readable};
 use medproof_core::{
+    coverage::is_same_lot,
     hash::Digest,
-    identity::{Day, MemberId, PackId, ProductCode, Serial},
+    identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     log::LeafIndex,
 };
 use medproof_ledger::{documents, index::LedgerIndex, items::affected_by};
@@ -25,7 +26,7 @@ use medproof_platform::{
     api::{names, problem::Problem},
     history,
 };
-use medproof_rules::body::{Act, TradeId};
+use medproof_rules::body::{Act, TradeId, number};
 use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
 
 /// The goods of one order.
@@ -60,6 +61,18 @@ pub(super) struct Progress {
     pub(super) counted_in_transit: i64,
     /// The packs that have gone back off the ledger, and that the seller has not taken back.
     pub(super) counted_returning: u64,
+    /// The packs that came on the ledger and went back by count, because patients had returned them.
+    returned_by_count: u64,
+}
+
+/// A batch whose counted returns include an opened pack.
+pub(super) struct OpenedReturn<'a> {
+    pub(super) product: ProductCode,
+    pub(super) lot: &'a str,
+    /// The units on their way back beyond whole packs. Negative if the seller has taken back too many.
+    pub(super) loose: i64,
+    /// Whether the parties' packs do not show these units, because both have already counted an opened one.
+    pub(super) is_extra: bool,
 }
 
 impl Tally {
@@ -97,6 +110,38 @@ impl Tally {
             })
         };
         recorded.filter_map(parse)
+    }
+
+    /// Compares the parties' returns in units.
+    pub(super) fn opened_returns(&self) -> Result<Vec<OpenedReturn<'_>>, Problem> {
+        let mut found = Vec::new();
+        for sent in &self.buyer.batches {
+            let product = self.buyer.as_ordered(&sent.product)?;
+            let taken = self.seller.batches.iter().find(|it| {
+                is_same_lot(&it.lot, &sent.lot) && self.seller.as_ordered(&it.product).is_ok_and(|it| it == product)
+            });
+            let packs = sent.sent.checked_sub(taken.map_or(0, |it| it.received));
+            // The units of a scanned box that went back are in no statement.
+            let has_boxes = self.removed.iter().any(|(pack, is_return)| *is_return && pack.product == product);
+            let opened = sent.opened.or(taken.and_then(|it| it.opened).filter(|_| !has_boxes));
+            let Some((packs, (_, size))) = packs.zip(opened) else { continue };
+            let units = taken.map_or(0, BatchFlow::lacking_units) - sent.lacking_units();
+            let loose = if units < 0 && packs > 0 { units + i64::from(size) } else { units };
+            found.push(OpenedReturn { product, lot: &sent.lot, loose, is_extra: units > 0 });
+        }
+        Ok(found)
+    }
+
+    /// Lists the received packs from which patients have had something, each with its batch.
+    pub(super) fn dispensed_packs(&self, index: &LedgerIndex<'_>) -> Result<Vec<(&PackId, Lot)>, Problem> {
+        let mut found = Vec::new();
+        for pack in self.packs.keys() {
+            let steps = index.custody(&index.paths().pack(pack))?;
+            if steps.iter().any(|(_, it)| matches!(it.entry().kind, number::DISPENSE | number::DISPENSE_PARTLY)) {
+                found.extend(index.lot_of(pack)?.map(|leaf| (pack, leaf.lot)));
+            }
+        }
+        Ok(found)
     }
 
     /// Returns true if a return or a counted shipment has not arrived.
@@ -179,6 +224,7 @@ impl Tally {
         for pack in &self.returned {
             counts.entry(key_of(&pack.product)?).or_default().returned += 1;
         }
+        counts.values_mut().for_each(|it| it.received = it.received.saturating_sub(it.returned_by_count));
         Ok(counts)
     }
 
@@ -197,6 +243,7 @@ impl Tally {
                 let progress = counts.entry(key_of(&self.buyer.as_ordered(product)?)?).or_default();
                 let quantity = u64::from(*quantity);
                 if is_return {
+                    progress.returned_by_count += quantity.saturating_sub(progress.received);
                     progress.received = progress.received.saturating_sub(quantity);
                     progress.returned += if booking.is_correction { 0 } else { quantity };
                 } else {
@@ -223,10 +270,14 @@ impl Tally {
         }
         for (key, [sent, taken_back]) in flows {
             let it = counts.entry(key).or_default();
+            let sent = sent + it.returned_by_count;
             // Goods that the buyer has refused at the door come back without a return.
             it.counted_in_transit = sent.cast_signed() - (it.received + it.returned.max(taken_back)).cast_signed();
             it.in_transit = it.counted_in_transit.max(0).unsigned_abs();
             it.counted_returning = it.returned.min(sent).saturating_sub(taken_back);
+        }
+        for it in self.opened_returns()? {
+            counts.entry(key_of(&it.product)?).or_default().counted_returning += u64::from(it.is_extra);
         }
         Ok(counts)
     }
