@@ -90,6 +90,21 @@ fn a_return_does_not_extend_the_undo_days() {
 }
 
 #[test]
+fn from_version_5_on_a_late_return_refills_a_pack_but_leaves_it_opened() {
+    let mut ledger = stocked();
+    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
+    ledger.pass_days(11);
+    ledger.force_rules(4);
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 30)), "rules.undo.days");
+    ledger.force_rules(5);
+    let undo = Act::Undo(Undo { undone: number::DISPENSE, site: SITE, items: ledger.undoable(&["S1"]) });
+    assert_eq!(ledger.refusal_code(HOSPITAL, undo), "rules.undo.days");
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 31)), "rules.quantity.over");
+    ledger.apply_ok(HOSPITAL, put_back(&ledger, 30));
+    assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 30));
+}
+
+#[test]
 fn a_return_needs_version_3_the_holder_and_one_dispensed_pack() {
     let mut ledger = stocked();
     assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 1)), "rules.undo.nothing");

@@ -8,6 +8,7 @@ mod counts;
 mod guarantees;
 mod holds;
 mod late;
+mod late_undo;
 mod letter_brands;
 mod letter_codes;
 mod letter_mistakes;

@@ -112,3 +112,16 @@ async fn a_returned_box_keeps_one_hold_and_never_gives_more_than_came_back() {
     staff.post(REVERSE, correction(&entry, 4)).await;
     assert_eq!((&give().await["quantity"]["value"], on_hand_and_usable(staff).await), (&json!(4), [90, 90]));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_part_stays_a_part_after_the_rest_went_back_to_the_supplier() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    let part = json!({ "patient": staff.patient().await, "code": code, "quantity": units(6) });
+    let done = staff.post(DISPENSE, part).await;
+    staff.post("/v1/packs/return-outside?reason=1", json!([code])).await;
+    take_back(staff, &gtin(1), json!({ "dispensing": done["id"], "code": code })).await;
+    assert_eq!(on_hand_and_usable(staff).await, [96, 90]);
+}

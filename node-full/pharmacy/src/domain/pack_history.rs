@@ -168,6 +168,18 @@ impl DispensingHistory {
         Ok(())
     }
 
+    /// Marks the dispensings that were undone after the pack had left the stock.
+    fn add_undos_off_ledger(&mut self, rows: &impl Readable, pack: &PackId) -> Result {
+        for row in UNDONE_OFF_LEDGER.under(rows, pack) {
+            let ((_, id), (_, request)) = row?;
+            if let Some(dispensing) = self.dispensings.iter_mut().rfind(|it| it.id == id) {
+                dispensing.returned = dispensing.amount;
+                dispensing.returned_by = Some(request);
+            }
+        }
+        Ok(())
+    }
+
     fn undo(&mut self, by: Digest) {
         if let Some(last) = self.undoable.take().and_then(|at| self.dispensings.get_mut(at)) {
             (last.returned, last.returned_by) = (last.amount, Some(by));
@@ -208,6 +220,10 @@ impl<'a> HistoryReader<'a> {
                     let known = event.portions.get(pack).copied().or(before_last.filter(|_| at + 1 == steps.len()));
                     let amount = known.map_or_else(|| self.left_after(registration, taken), Ok)?;
                     taken += i64::from(amount);
+                    if self.is_emptying_adjustment(&event)? {
+                        history.undoable = None;
+                        continue;
+                    }
                     history.undoable = Some(history.dispensings.len());
                     let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount, 0);
                     history.dispensings.push(DispensingEvent { site: event.act.site(), ..dispensing });
@@ -244,10 +260,20 @@ impl<'a> HistoryReader<'a> {
         // The last dispensing can no longer be undone if the pack has since been put on hold or changed holder.
         history.undoable = history.undoable.filter(|_| before_last.is_some());
         history.full = u16::try_from(i64::from(history.leaf.quantity_left) + taken).unwrap_or(u16::MAX);
+        // The leaf forgets what was left in an opened pack that went back to an outside supplier.
+        if taken > 0 && steps.last().is_some_and(|(_, step)| step.entry().kind == number::RETURN_OUTSIDE) {
+            history.full = self.left_after(registration, 0)?;
+        }
         history.dispensings.iter_mut().for_each(|dispensing| dispensing.full = history.full.max(dispensing.amount));
         history.follow_size(self.index, pack)?;
         history.add_loose_returns(self.index.view(), pack)?;
+        history.add_undos_off_ledger(self.index.view(), pack)?;
         Ok(history)
+    }
+
+    fn is_emptying_adjustment(&self, event: &DecodedEvent) -> Result<bool> {
+        Ok(event.head.kind == number::DISPENSE
+            && ADJUSTMENTS.contains(self.index.view(), &(event.head.member, event.id))?)
     }
 
     /// Returns the pack's size, read from the event that registered or corrected it, minus `taken`.
@@ -294,11 +320,20 @@ pub(crate) fn has_loose_returns(rows: &impl Readable, pack: &PackId) -> Result<b
     LOOSE_RETURNS.under(rows, pack).values().try_fold(false, |found, row| Ok(found || row?.0 > 0))
 }
 
+/// Sums the units of a pack whose dispensing was undone off the ledger.
+pub(crate) fn undone_off_ledger(rows: &impl Readable, pack: &PackId) -> Result<u16> {
+    UNDONE_OFF_LEDGER.under(rows, pack).values().try_fold(0, |sum: u16, row| Ok(sum.saturating_add(row?.0)))
+}
+
 fn index_error() -> NodeError {
     NodeError::new(Code::NodeIndex).with("table", "events")
 }
 
 /// The units that came back from each dispensing of a pack and are now counted stock, with the newest request's ID.
 pub(crate) const LOOSE_RETURNS: Table<(PackId, Digest), (u16, Digest)> = Table::new("loose-return");
+/// The units of each dispensing that was undone after its pack had left the stock, with the undo's ID.
+pub(crate) const UNDONE_OFF_LEDGER: Table<(PackId, Digest), (u16, Digest)> = Table::new("undone-off-ledger");
 /// The requests that asked for as many base units as a full pack had in the books.
 pub(crate) const STATED_UNITS: Table<(MemberId, Digest), ()> = Table::new("dispensing-stated-units");
+/// The request IDs of the corrections of opened packs.
+pub(crate) const ADJUSTMENTS: Table<(MemberId, Digest), ()> = Table::new("book-adjustment");

@@ -2,7 +2,8 @@
 //!
 //! An `Undo` event restores the pack to its state before the last event, so it can reverse only the latest dispensing,
 //! and only in full. A return instead adds an amount to the quantity left. The pack remains partly dispensed; only an
-//! undo can make it unopened again.
+//! undo can make it unopened again. From rules version 5 on, a return has no deadline, because an opened pack cannot be
+//! shipped or exported.
 
 use crate::{
     body::{EventItems, SiteId, field::fields},
@@ -56,14 +57,17 @@ pub(crate) fn return_units(
             // The sender derived the amount from the pack's history, so refuse if the pack has changed since. This prevents
             // the same units from being returned twice.
             require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
-            context.require_within_undo_period(item)?;
-            let is_below_whole = |quantity: &u16| match item.prior {
+            let is_unlimited = context.rules_version()? >= 5;
+            if !is_unlimited {
+                context.require_within_undo_period(item)?;
+            }
+            let fits = |quantity: &u16| match item.prior {
                 Some(PriorState::Undo { state, quantity: whole, .. }) if state == State::Active.into() => {
-                    *quantity < whole
+                    *quantity < whole || (is_unlimited && *quantity == whole)
                 }
                 _ => true,
             };
-            let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(is_below_whole) else {
+            let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(fits) else {
                 return refuse(Rule::QuantityOver);
             };
             // Leave `since` unchanged, so that a return does not extend the undo period.

@@ -317,8 +317,8 @@ export const REVERSAL_MESSAGES = defineMessages({
   returnDone: ["Returned and on hold. Keep it apart.", "已退药并隔离，请单独存放"],
   undoReason: ["Reason for the undo", "撤销原因"],
   undoReasonHint: [
-    "Needed for a controlled medicine. Do not name the patient.",
-    "特殊管理药品必填，请勿填写患者信息。",
+    "Needed for a controlled medicine, after the undo period, or if the pack has left the stock. Do not name the patient.",
+    "特殊管理药品、超过撤销期限或原包装已出库时必填，请勿填写患者信息。",
   ],
   discard: ["Record a discarded rest", "登记残余量"],
   discardEffect: [

@@ -19,6 +19,7 @@ use medproof_core::{
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
+    node::Node,
 };
 use medproof_platform::{
     api::problem::Problem,
@@ -60,10 +61,25 @@ pub(crate) fn queue(tx: &Transaction<'_>, key: &(MemberId, PackId, Digest), inte
 /// Returns true if the ledger counts units of the pack that a patient has, or that are missing and not in quarantine yet.
 pub(crate) fn has_absent_units(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> NodeResult<bool> {
     let key = (member, pack.clone());
-    if WAS_MISSING.contains(index.view(), &key)? && index.quantity_left(pack)? > Some(0) {
+    let was_missing = WAS_MISSING.contains(index.view(), &key)? || WAS_MISSING_LONG_AGO.contains(index.view(), &key)?;
+    if was_missing && index.quantity_left(pack)? > Some(0) {
         return Ok(true);
     }
     Ok(needs_write_off(index, member, pack)? || HandedOver::PENDING.under(index.view(), &key).first()?.is_some())
+}
+
+/// Queues the job of a pack that was missing long ago, if a correction has put it back into the stock.
+pub(crate) fn requeue_missing(node: &Node, member: MemberId, pack: &PackId) -> NodeResult {
+    let key = (member, pack.clone());
+    let view = node.view();
+    if !WAS_MISSING_LONG_AGO.contains(&view, &key)? || LedgerIndex::new(&view).quantity_left(pack)? == Some(0) {
+        return Ok(());
+    }
+    node.db().write(member, |tx| {
+        let Some(stocktake) = WAS_MISSING_LONG_AGO.get(tx, &key)? else { return Ok(()) };
+        WAS_MISSING_LONG_AGO.remove(tx, &key)?;
+        WAS_MISSING.insert(tx, &key, &stocktake)
+    })
 }
 
 /// Returns true if staff have not yet written off the units of a late entry that the ledger lacks.
@@ -135,3 +151,5 @@ pub(crate) const REFUSED: Table<(MemberId, Digest), ()> = Table::new("dispensing
 pub(crate) const WRITE_OFFS_DUE: Table<(MemberId, PackId, Digest), u16> = Table::new("late-write-off-due");
 /// The missing packs that a late entry has explained, each with the stocktake that missed it.
 pub(crate) const WAS_MISSING: Table<(MemberId, PackId), u64> = Table::new("missing-pack-job");
+/// The same after the undo period, when no job watches the pack any more.
+pub(crate) const WAS_MISSING_LONG_AGO: Table<(MemberId, PackId), u64> = Table::new("missing-pack-explained");

@@ -20,7 +20,7 @@ use crate::{
         },
         settings,
         stock::{
-            counted::service::corrections::RECOUNTS,
+            counted::service::{corrections::RECOUNTS, pack_counts::UNCERTAIN_PACKS},
             has_had,
             inventory::service::{book::StockBook, wards},
         },
@@ -170,10 +170,15 @@ fn uncertain_stock(book: &StockBook, member: MemberId) -> Result<Vec<StockTask>,
     let index = book.index();
     let wards = wards::list(index.view(), member)?;
     let mut found = BTreeSet::new();
+    let ward_name = |site| wards.iter().find(|ward| Some(ward.site) == site).map(|ward| ward.name.clone());
+    for key in UNCERTAIN_PACKS.under(book.rows(), &member).keys() {
+        let (_, pack) = key?;
+        let booked = book.pack(&pack)?.filter(|it| it.is_on_hand());
+        found.extend(booked.map(|it| (TaskKind::Recount, pack.product, it.lot, ward_name(it.location.ward()))));
+    }
     for key in RECOUNTS.all(book.rows()).keys() {
         let ((owner, product, lot), site) = key?;
-        let ward = wards.iter().find(|ward| ward.site == site.0).map(|ward| ward.name.clone());
-        found.extend((owner == member).then_some((TaskKind::Recount, product, lot, ward)));
+        found.extend((owner == member).then_some((TaskKind::Recount, product, lot, ward_name(Some(site.0)))));
     }
     for (key, _) in book.totals()?.into_iter().filter(|(key, _)| !key.is_serialised) {
         let sizes = book.contents(&key)?.per_pack.zip(own::contents(&index, member, &key.product)?.per_pack);

@@ -196,7 +196,7 @@ pub(super) fn reverse(
     let (_, batch) = dispensing.entry_and_batch(node)?;
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let is_its_box = returned_boxes::box_of(&view, member, id)?
+    let is_its_box = returned_boxes::scanned_box(&view, member, id)?
         .is_some_and(|pack| super::scanned_pack(&index, code).ok() == Some(pack));
     if !code.is_empty() && !is_its_box {
         let scanned = match scan::unrecorded_pack(&index, code)? {

@@ -11,6 +11,7 @@ use super::{Handout, admission::Goods, counted, record::Given};
 use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
+        pack_history::undone_off_ledger,
         restrictions::{
             handed_over, mixed, stock_holds,
             usability::{Purpose, Restriction, Usability},
@@ -101,6 +102,9 @@ pub(super) async fn dispense(
     let Some((pack, _)) = scanned else { return Ok(None) };
     if handout.late.is_none() {
         Usability::new(node, LedgerIndex::new(&node.view()), member).require_box(&pack)?;
+    } else if undone_off_ledger(&node.view(), &pack)? > 0 {
+        // The paper is for the box that went back to its supplier, and not for another one from the shelf.
+        return Ok(None);
     }
     let key = (member, pack);
     if !Identification::PENDING.contains(&node.view(), &key)? {

@@ -1,10 +1,10 @@
 //! Late entries of dispensings. The patient has the medicine, so a failed check raises an alert and refuses nothing.
 
-use super::{Handout, admission::Goods, counted};
+use super::{Handout, admission::Goods, counted, sync};
 use crate::{
     domain::{
         medicines::service::{changes, links},
-        pack_history::HistoryReader,
+        pack_history::{HistoryReader, undone_off_ledger},
         restrictions::{
             handed_over::WRITE_OFFS_DUE,
             letters::{store, types::LetterStatus},
@@ -18,7 +18,7 @@ use crate::{
                     corrections::Moment,
                     dispensing::{Dispensing, dispense_from_pack},
                     journal::{self, BATCH_ENTRIES},
-                    location, returned_boxes, surplus, writer,
+                    location, pack_counts, returned_boxes, surplus, writer,
                 },
                 types::EntryKind,
             },
@@ -55,7 +55,7 @@ use medproof_platform::{
 };
 use medproof_rules::{
     RefusedObjectKind, Rule,
-    body::{Act, Capacity, DestroyReason, EventBody, PartialWriteOff, SiteId, number},
+    body::{Act, Capacity, DestroyReason, EventBody, ItemsAtSite, PartialWriteOff, SiteId, number},
 };
 use std::{collections::BTreeMap, num::NonZeroU16};
 use tokio::task::block_in_place;
@@ -95,6 +95,9 @@ impl Handout<'_> {
         } else if let Ok(pack) = super::scanned_pack(&LedgerIndex::new(&self.node.view()), &self.request.code) {
             self.node.db().write(member, |tx| changes::note(tx, member, &pack.product))?;
             surplus::explain_loss(self.node, counted::booking(&self.call), &pack, (late, units))?;
+        }
+        if let Ok(pack) = super::scanned_pack(&LedgerIndex::new(&self.node.view()), &self.request.code) {
+            sync::explain_surplus(self.node, member, &self.call.id, &pack)?;
         }
         Ok(FINDINGS.get(&self.node.view(), &(member, self.call.id))?.unwrap_or_default())
     }
@@ -153,8 +156,8 @@ impl Handout<'_> {
     }
 }
 
-/// Books the late entry of a pack that the ledger would refuse, or whose units a stocktake has written off since.
-/// Returns `None` for any other request.
+/// Books the late entry of a pack that the ledger would refuse, or whose units a stocktake or an undo has written off
+/// since. Returns `None` for any other request.
 pub(super) fn dispense_off_ledger(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
     handout.late.map_or(Ok(None), |late| block_in_place(|| book(handout, pack, late)))
 }
@@ -164,21 +167,36 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
     let key @ (member, _) = &(call.caller.member, pack.clone());
     let book = StockBook::open(node, *member)?;
     let index = book.index();
-    let Some(booked) = book.pack(pack)?.filter(|it| matches!(it.left_by, None | Some(Flow::WrittenOff))) else {
+    let Some(booked) = book.pack(pack)? else { return Ok(None) };
+    let undone = undone_off_ledger(book.rows(), pack)?;
+    let written_off = book.unexplained_units(pack, late.time_ms)?;
+    let has_rest = matches!(booked.left_by, None | Some(Flow::WrittenOff));
+    if !has_rest && undone == 0 && written_off.all == 0 {
         return Ok(None);
-    };
+    }
+    let in_pack = if has_rest { booked.units } else { 0 };
     let is_blocked = is_blocked(handout, &book, pack)?;
     let stated = handout.amount_from_pack(&index, pack)?;
-    let (_, goods) = handout.goods_from_pack(pack, stated.or(NonZeroU16::new(booked.units)))?;
-    let written_off = book.unexplained_units(pack, late.time_ms)?;
+    let Some(amount) = stated.or(NonZeroU16::new(undone)).or(NonZeroU16::new(in_pack)) else { return Ok(None) };
+    let (_, goods) = handout.goods_from_pack(pack, Some(amount))?;
+    let full = HistoryReader::new(&index).read(pack)?.full;
     let given = returned_boxes::dispensed(book.rows(), key, goods.contents, Some(&call.id))?;
-    // A count saw only a part of the entry, because the rest was booked then and has been undone since.
-    let is_partly_counted = stated.is_some() && written_off.counted > given && written_off.all < given + goods.units;
-    let takes_from_pack = is_blocked || is_partly_counted;
-    let available = written_off.all + if takes_from_pack { booked.units.into() } else { 0 };
-    let fits = |given: u64| given + goods.units <= available;
-    if !fits(given) {
-        return if is_blocked { Err(Problem::new(Rule::QuantityOver)) } else { Ok(None) };
+    let source = PaperSource {
+        lost: written_off.all + u64::from(undone),
+        in_pack: in_pack.into(),
+        refill: if booked.is_on_hand() && amount.get() <= full {
+            pack_counts::refill(&index, key, late.time_ms)?
+        } else {
+            0
+        },
+        // A count may have seen only a part of the entry.
+        may_take_rest: is_blocked || (stated.is_some() && written_off.counted > given),
+    };
+    match source.units_from_pack(given, goods.units) {
+        None if is_blocked && has_rest => return Err(Problem::new(Rule::QuantityOver)),
+        Some(units) if is_blocked || units < goods.units => {}
+        _ if Dispensing::find(book.rows(), *member, &call.id)?.is_some() => {}
+        _ => return Ok(None),
     }
     let batch = Batch::find(&index, &pack.product, &booked.lot)?;
     handout.link(
@@ -186,24 +204,45 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
         &Goods { counted_box: Some(pack), lot: goods.lot.clone(), ..goods },
     )?;
     let site = booked.location.ward().map_or_else(|| location::store(node), SiteId);
-    let is_one_unit = HistoryReader::new(&index).read(pack)?.full == 1;
+    let due = (*member, pack.clone(), call.id);
     writer::commit(node, counted::booking(&call), EntryKind::Dispense, |journal| {
-        let units = if is_one_unit { journal.stock(&batch, site)?.contents.size() } else { goods.units };
+        let units = if full == 1 { journal.stock(&batch, site)?.contents.size() } else { goods.units };
         let given = returned_boxes::dispensed(journal.tx, key, goods.contents, None)?;
-        let units =
-            u16::try_from(units).ok().filter(|_| fits(given)).ok_or_else(|| Problem::new(Rule::QuantityOver))?;
+        let fitting = u16::try_from(units).ok().zip(source.units_from_pack(given, goods.units));
+        let (units, taken) = fitting.ok_or_else(|| Problem::new(Rule::QuantityOver))?;
         returned_boxes::reserve(journal.tx, *member, pack, call.id)?;
-        let rest = u16::try_from(available.saturating_sub(given + goods.units))
-            .ok()
-            .filter(|_| takes_from_pack && booked.is_on_hand());
-        WRITE_OFFS_DUE.set(journal.tx, &(*member, pack.clone(), call.id), rest.as_ref())?;
+        pack_counts::take_refill(journal.tx, key, taken.min(source.refill))?;
+        let rest = u16::try_from(source.in_pack - taken).ok().filter(|_| taken > 0 && booked.is_on_hand());
+        WRITE_OFFS_DUE.set(journal.tx, &due, rest.as_ref())?;
         dispense_from_pack(journal, (&batch, site), units, late)
     })?;
     let dispensing = Dispensing::read(&node.view(), *member, &call.id)?;
     let mut done = counted::response(node, records, &dispensing, counted::update_record(node, records, &dispensing)?)?;
     done.counted.iter_mut().for_each(|counted| counted.shortfall = 0);
-    done.warnings.extend((takes_from_pack && booked.is_on_hand()).then_some(Warning::WriteOffNeeded));
+    done.warnings.extend(WRITE_OFFS_DUE.contains(&node.view(), &due)?.then_some(Warning::WriteOffNeeded));
     Ok(Some(done))
+}
+
+/// The base units from which the books can take the late entry of a pack.
+struct PaperSource {
+    /// Those that were written off without a reason.
+    lost: u64,
+    in_pack: u64,
+    /// Those in the pack that undos have put there since it was counted.
+    refill: u64,
+    may_take_rest: bool,
+}
+
+impl PaperSource {
+    /// Returns the units that must leave the pack for an entry of `units`, after earlier ones of `given`, or `None` if
+    /// it does not fit. A refill goes first, and nothing else leaves that pack, because the count has seen the rest.
+    fn units_from_pack(&self, given: u64, units: u64) -> Option<u64> {
+        if self.refill > 0 {
+            return Some(units.min(self.refill).min(self.in_pack));
+        }
+        let lacking = (given + units).saturating_sub(self.lost);
+        (lacking == 0 || (self.may_take_rest && lacking <= self.in_pack)).then_some(lacking)
+    }
 }
 
 /// Writes the rest of a late entry off its pack, if a stocktake had missed only a part of it. Returns true if it did.
@@ -215,7 +254,7 @@ pub(super) async fn write_off_rest(handout: &Handout<'_>) -> Result<bool, Proble
         return Ok(false);
     };
     let key = (member, pack.clone(), call.id);
-    let Some(rest @ 1..) = WRITE_OFFS_DUE.get(&node.view(), &key)? else { return Ok(false) };
+    let Some(rest) = WRITE_OFFS_DUE.get(&node.view(), &key)? else { return Ok(false) };
     if block_in_place(|| is_blocked(handout, &StockBook::open(node, member)?, &pack))? {
         return Ok(false);
     }
@@ -223,7 +262,12 @@ pub(super) async fn write_off_rest(handout: &Handout<'_>) -> Result<bool, Proble
     if let Some(amount) = NonZeroU16::new(left.saturating_sub(rest)) {
         let items =
             items::resolve(&LedgerIndex::new(&node.view()), Capacity::Holder, &[ItemReference::Pack(pack)])?.items;
-        let act = Act::WriteOffPartly(PartialWriteOff { reason: DestroyReason::NotStated, amount, items });
+        // Patients have the contents of an empty pack, so it must not show as destroyed.
+        let act = if rest == 0 {
+            Act::Dispense(ItemsAtSite { site: handout.site, items })
+        } else {
+            Act::WriteOffPartly(PartialWriteOff { reason: DestroyReason::NotStated, amount, items })
+        };
         let step = call.step(b"write-off");
         mark_as_adjustment(node, member, step.id)?;
         MovementNote::Document(vec![late.remark()]).save(node.db(), &step).await?;

@@ -6,10 +6,11 @@ use crate::{
         pack_history::HistoryReader,
         restrictions::{
             enforcement,
-            handed_over::{self, WAS_MISSING},
+            handed_over::{self, WAS_MISSING, WAS_MISSING_LONG_AGO},
             holds,
             usability::{Purpose, Usability},
         },
+        stock::counted::service::pack_counts,
         stock::inventory::service::{
             book::StockBook,
             holds::{EffectiveState, MissingMark, missing_mark},
@@ -74,18 +75,19 @@ pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Opt
 
 /// Runs [`MissingAgain`] for a pack, so that a request answers only once the ledger is in line.
 pub(super) async fn restore_missing(submitter: Submitter<'_>, member: MemberId, pack: &PackId) -> Result<(), Problem> {
+    handed_over::requeue_missing(submitter.node, member, pack)?;
     job::run(submitter.node.db(), &MissingAgain(submitter), &(member, pack.clone())).await.map(drop)
 }
 
-/// The job that quarantines a missing pack again, if the late entry that explained it fails or is undone. It waits for as long
-/// as an undo is possible.
+/// The job that quarantines a missing pack again, if the late entry that explained it fails or is undone. It waits until the
+/// undo period is over. A later correction queues it again.
 pub struct MissingAgain<'a>(pub Submitter<'a>);
 
 impl Job for MissingAgain<'_> {
     type Key = (MemberId, PackId);
     type Intent = u64;
-    /// The stocktake, if the pack is in quarantine again.
-    type Output = Option<u64>;
+    /// The stocktake, and whether the pack is in quarantine again.
+    type Output = (u64, bool);
 
     const PENDING: Table<Self::Key, u64> = WAS_MISSING;
 
@@ -103,17 +105,20 @@ impl Job for MissingAgain<'_> {
         };
         let (is_in_stock, leaf) = read()?;
         if !is_in_stock {
-            return Ok((day_of(node.clock().now()).0 > leaf.since.0 + MAX_UNDO_DAYS).then_some(None));
+            return Ok((day_of(node.clock().now()).0 > leaf.since.0 + MAX_UNDO_DAYS).then_some((*stocktake, false)));
         }
         // This waits for a late entry that is being sent, which may empty the pack.
         let cause = (holds::Hold::Contract, PackHoldReason::Inspection);
         holds::quarantine_for(self.0, *member, std::slice::from_ref(pack), cause).await?;
         let (is_in_stock, leaf) = read()?;
-        Ok((is_in_stock && holds::is_quarantined(&leaf)).then_some(Some(*stocktake)))
+        Ok((is_in_stock && holds::is_quarantined(&leaf)).then_some((*stocktake, true)))
     }
 
-    fn finish(&self, tx: &Transaction<'_>, (member, pack): &Self::Key, stocktake: Option<u64>) -> Result<(), Problem> {
-        let Some(stocktake) = stocktake else { return Ok(()) };
+    fn finish(&self, tx: &Transaction<'_>, key: &Self::Key, (stocktake, is_back): Self::Output) -> Result<(), Problem> {
+        if !is_back {
+            return Ok(WAS_MISSING_LONG_AGO.insert(tx, key, &stocktake)?);
+        }
+        let (member, pack) = key;
         let position = self.0.node.view().log_size().0;
         Ok(MissingMark { stocktake, position, is_found: false }.save(tx, *member, pack)?)
     }
@@ -128,8 +133,10 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
     let index = book.index();
     let Some(booked) = book.pack(pack)?.filter(|it| it.is_on_hand()) else { return Ok(None) };
     let usability = Usability::new(node, index, member);
+    let units = handout.amount_from_pack(&index, pack)?.map_or(booked.units, NonZeroU16::get);
+    let refill = pack_counts::refill(&index, &(member, pack.clone()), time_ms)?;
     // A rest would still be missing.
-    let is_all = handout.amount_from_pack(&index, pack)?.is_none_or(|amount| amount.get() == booked.units);
+    let is_all = units == booked.units;
     let mark = missing_mark(&book, member, pack)?;
     let is_missing = is_all && mark.is_some_and(|mark| !mark.is_found);
     // The rest of an opened pack keeps its holds.
@@ -139,7 +146,7 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
         || node.ledger().rules_version(index.view())? < 5
         || index.packed_in(&index.paths().pack(pack))?.is_some()
         || handed_over::has_absent_units(&index, member, pack)?
-        || book.unexplained_units(pack, time_ms)?.all > 0
+        || (refill < units.into() && refill + book.unexplained_units(pack, time_ms)?.all > 0)
     {
         return Ok(None);
     }

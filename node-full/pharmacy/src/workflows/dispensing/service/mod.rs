@@ -13,6 +13,7 @@ pub mod batch_correction;
 pub mod counted;
 pub mod counted_box;
 pub mod counted_correction;
+mod departed_pack;
 mod late;
 pub mod late_pack;
 pub mod lost;
@@ -40,7 +41,7 @@ use crate::{
         settings::{self, PharmacySettings},
         stock::{
             counted::{
-                service::{batch::Amount, dispensing::Demand, scan::NamedBatch},
+                service::{batch::Amount, dispensing::Demand, returned_boxes, scan::NamedBatch},
                 types::BatchName,
             },
             handover,
@@ -72,9 +73,10 @@ use medproof_rules::{
     Rule,
     body::{SiteId, number},
 };
-use std::num::NonZeroU16;
+use std::{cmp::Reverse, num::NonZeroU16};
 use tokio::task::block_in_place;
 pub(crate) use undo::has_reversible;
+use undo::reverse;
 pub use undo::{default_kind, undo, undo_items};
 
 /// A request to dispense, with everything that it needs.
@@ -262,7 +264,7 @@ fn pack_refusal<S: ActionParams<Error = Problem>>(
     block_in_place(|| packs::refusal(handout.submitter, request, item))
 }
 
-/// Lists the dispensings that the caller's member made from a pack.
+/// Lists the dispensings that the caller's member made from a pack, newest first. Some may be only in the journal.
 pub fn list(node: &Node, records: &PatientRecordStore, caller: &Caller, code: &str) -> Result<DispensingList, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
@@ -278,6 +280,11 @@ pub fn list(node: &Node, records: &PatientRecordStore, caller: &Caller, code: &s
         let record = if is_shown { records.linked_record(context, &key)? } else { None };
         dispensings.push(response(node, records, &pack, dispensing, record)?);
     }
+    for dispensing in returned_boxes::dispensings(&view, &(caller.member, pack.clone()))? {
+        let record = if may_read { records.linked_record(context, &dispensing.link_key(&index)?)? } else { None };
+        dispensings.push(counted::response(node, records, &dispensing, record)?);
+    }
+    dispensings.sort_by_key(|it| Reverse(it.time_ms));
     let left = history.leaf.quantity_left;
     let on_hand = own::pack_contents_of(&index, caller.member, &pack.product, history.full)?.quantity(left);
     Ok(DispensingList { left, on_hand, dispensings, next: None })

@@ -7,7 +7,7 @@ use super::{completed, counted, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::own,
-        pack_history::{DispensingEvent, HistoryReader, LOOSE_RETURNS, is_in_units},
+        pack_history::{DispensingEvent, HistoryReader, LOOSE_RETURNS, UNDONE_OFF_LEDGER, is_in_units},
         stock::counted::{
             service::{
                 batch::{Amount, Batch},
@@ -107,6 +107,9 @@ fn append(
         .ok_or_else(|| Problem::new(Code::NodeUndoUnknown))?;
     // The transaction may see a return that the view lacks.
     let key = (pack.clone(), *id);
+    if UNDONE_OFF_LEDGER.contains(journal.tx, &key)? {
+        return Err(Problem::new(Rule::UndoNothing));
+    }
     let loose = |found: Option<(u16, Digest)>| found.map_or(0, |(units, _)| units);
     let earlier = loose(LOOSE_RETURNS.get(journal.tx, &key)?);
     let outstanding =
@@ -144,6 +147,11 @@ pub(super) fn counted_units(amount: u16, full: u16, size: u64) -> u64 {
 /// Stores the units that have come back from a pack's dispensing, and marks its record as due.
 pub(super) fn set_loose(journal: &JournalWriter<'_>, key: (PackId, Digest), units: u16) -> Result<(), Problem> {
     LOOSE_RETURNS.insert(journal.tx, &key, &(units, journal.booking.request))?;
+    mark_record_due(journal, key, units)
+}
+
+/// Notes that the record of a pack's dispensing must show `units` as taken back, so that a crash cannot lose that.
+pub(super) fn mark_record_due(journal: &JournalWriter<'_>, key: (PackId, Digest), units: u16) -> Result<(), Problem> {
     Ok(RECORDS_DUE.insert(journal.tx, &(journal.booking.member, key.0, key.1, units), &())?)
 }
 

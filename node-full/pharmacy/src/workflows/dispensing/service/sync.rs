@@ -8,6 +8,7 @@ use super::{lost, record::Given};
 use crate::domain::{
     medicines::service::own,
     pack_history::{DispensingEvent, HistoryReader},
+    restrictions::handed_over,
     stock::{
         counted::service::{Booking, returned_boxes, surplus},
         late,
@@ -92,8 +93,10 @@ pub(crate) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
                 correct_records(node, records, &index, &pack, &body.idempotency)?;
                 continue;
             }
-            if is_reversal || head.kind == number::PACK_SIZE_CORRECT {
+            let is_late = late::LATE_REQUESTS.contains(&view, &(head.member, body.idempotency))?;
+            if is_reversal || is_late || head.kind == number::PACK_SIZE_CORRECT {
                 explain_surplus(node, head.member, &body.idempotency, &pack)?;
+                handed_over::requeue_missing(node, head.member, &pack)?;
             }
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
             if !is_reversal && (!records.is_linked(&key)? || records.is_recorded(&key)?) {
@@ -109,7 +112,7 @@ pub(crate) fn apply(node: &Node, records: &PatientRecordStore, events: &[LeafInd
     Ok(())
 }
 
-/// Takes back the surplus that the undo or correction `request` explains.
+/// Takes back the surplus that the undo or correction `request` explains, or restores it for a late entry.
 pub(super) fn explain_surplus(node: &Node, member: MemberId, request: &Digest, pack: &PackId) -> Result {
     let booking = Booking { member, staff: &actor_of(node, member, request)?.subject, request: Digest::ZERO };
     surplus::explain(node, booking, pack).map_err(|problem| NodeError::new(problem.known().unwrap_or(Code::NodeStore)))

@@ -3,8 +3,11 @@
 //! An `Undo` event reverses a pack's newest dispensing in full, and exists in every rules version. Any other reversal
 //! needs a `DispenseReturn` event, which requires rules version 3. On older chains such a request is rejected, because
 //! an undo would change the pack's quantity by the wrong amount.
+//!
+//! After the undo period, or once the pack has left the stock, only a correction is possible: a pharmacist or quality
+//! assurance undoes all of the dispensing, with a reason.
 
-use super::{completed, counted, late_pack, scanned_pack, sync, witnessed};
+use super::{completed, counted, departed_pack, late_pack, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         action::ActionParams,
@@ -23,7 +26,12 @@ use crate::{
         },
     },
 };
-use medproof_basics::{caller::Caller, clock::day_of, code::Code, error::NodeError};
+use medproof_basics::{
+    caller::{Caller, StaffRole},
+    clock::day_of,
+    code::Code,
+    error::NodeError,
+};
 use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
     index::LedgerIndex,
@@ -55,6 +63,8 @@ struct ReversalRequest {
     /// The number of dose units to put back, or `None` for all that have not been returned yet.
     amount: Option<NonZeroU16>,
     site: SiteId,
+    /// Whether it may come after the undo period.
+    is_correction: bool,
 }
 
 /// Reverses the dispensing that the request names, and updates its record.
@@ -64,6 +74,17 @@ pub async fn undo(
     call: MemberRequest<'_>,
     site: SiteId,
     request: &UndoDispensingRequest,
+) -> Result<DispensingRecord, Problem> {
+    reverse(submitter, records, (call, site), request, false).await
+}
+
+/// Like [`undo`], for a request that may have a reason.
+pub(super) async fn reverse(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    (call, site): (MemberRequest<'_>, SiteId),
+    request: &UndoDispensingRequest,
+    has_reason: bool,
 ) -> Result<DispensingRecord, Problem> {
     let dispensing = witnessed::parse_id(&request.dispensing)?;
     witnessed::require_countersigner(
@@ -87,12 +108,21 @@ pub async fn undo(
     }
     counted::refuse_location(request.location.as_deref())?;
     let pack = scanned_pack(&LedgerIndex::new(&submitter.node.view()), &request.code)?;
-    let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
+    let is_correction = has_reason && request.amount.is_none() && may_correct(call.caller);
+    let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site, is_correction };
     let call = actor::ensure_request_id(call)?;
-    reversal.send(submitter, call).await?;
-    block_in_place(|| sync::explain_surplus(submitter.node, call.caller.member, &call.id, &reversal.pack))?;
-    late_pack::restore_missing(submitter, call.caller.member, &reversal.pack).await?;
-    holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
+    let member = call.caller.member;
+    let has_departed = call.sent_before(submitter.node)?.is_none()
+        && block_in_place(|| departed_pack::has_departed(submitter.node, member, &reversal.pack))?;
+    if has_departed && is_correction {
+        block_in_place(|| departed_pack::undo(submitter.node, &call, &reversal.pack, dispensing))?;
+    } else {
+        let sent = reversal.send(submitter, call).await;
+        sent.map_err(|problem| if has_departed { problem.because("invalid.undo-departed") } else { problem })?;
+        block_in_place(|| sync::explain_surplus(submitter.node, member, &call.id, &reversal.pack))?;
+        late_pack::restore_missing(submitter, member, &reversal.pack).await?;
+        holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
+    }
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     let done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;
     Ok(DispensingRecord { record: None, record_type: None, ..done })
@@ -149,7 +179,11 @@ pub(crate) fn has_reversible(
     let mut own = history.dispensings.iter().filter(|it| it.head.member == call.caller.member && it.site == Some(site));
     // If the newest dispensing cannot be reversed, an older one cannot either.
     let Some(newest) = own.rfind(|dispensing| dispensing.outstanding() > 0) else { return Ok(false) };
-    let reversal = ReversalRequest { pack: pack.clone(), dispensing: newest.id, amount: None, site };
+    let is_correction = may_correct(call.caller);
+    if departed_pack::has_departed(submitter.node, call.caller.member, pack)? {
+        return Ok(is_correction);
+    }
+    let reversal = ReversalRequest { pack: pack.clone(), dispensing: newest.id, amount: None, site, is_correction };
     packs::allowed::is_accepted(reversal.plan(submitter.node, call).and_then(|act| call.check(submitter.node, act)))
 }
 
@@ -172,7 +206,7 @@ impl ReversalRequest {
         let pack = scanned_pack(&index, &item.code)?;
         let history = HistoryReader::new(&index).read(&pack)?;
         let target = history.default_target(&node.view(), call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
-        Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
+        Ok(Self { pack, dispensing: target.id, amount: item.amount, site, is_correction: false })
     }
 
     async fn send(&self, submitter: Submitter<'_>, call: MemberRequest<'_>) -> Result<EventReceipt, Problem> {
@@ -208,23 +242,27 @@ impl ReversalRequest {
         let items = |capacity| {
             Ok::<_, NodeError>(items::resolve(&index, capacity, &[ItemReference::Pack(self.pack.clone())])?.items)
         };
-        if history.is_undo_exact(dispensing, Some(amount)) {
+        let version = ledger.rules_version(&view)?;
+        let last_day = dispensing.head.day.0.saturating_add(ledger.parameters(&view)?.undo_days.into());
+        let is_late = day_of(node.clock().now()).0 > last_day;
+        if is_late && version < 5 {
+            return Err(Problem::new(Rule::UndoDays).because("invalid.undo-late-rules"));
+        }
+        if is_late && !self.is_correction {
+            return Err(Problem::new(Rule::UndoDays).because("invalid.undo-late"));
+        }
+        if !is_late && history.is_undo_exact(dispensing, Some(amount)) {
             return Ok(Act::Undo(Undo {
                 undone: dispensing.head.kind,
                 site: self.site,
                 items: items(Capacity::Shipper)?,
             }));
         }
-        let version = ledger.rules_version(&view)?;
         if kind::find(number::DISPENSE_RETURN).is_none_or(|kind| version < kind.rules_version) {
             return Err(Problem::new(Code::NodeUndoOldRules));
         }
         if dispensing.site != Some(self.site) {
             return Err(Problem::new(Rule::UndoPlace));
-        }
-        let last_day = dispensing.head.day.0.saturating_add(ledger.parameters(&view)?.undo_days.into());
-        if day_of(node.clock().now()).0 > last_day {
-            return Err(Problem::new(Rule::UndoDays));
         }
         // The pack comes back with its old size, and converting it again adds the difference.
         let on_ledger = u16::try_from(i32::from(amount.get()) - dispensing.correction).ok().and_then(NonZeroU16::new);
@@ -238,4 +276,8 @@ impl ReversalRequest {
             items: items(Capacity::Holder)?,
         }))
     }
+}
+
+fn may_correct(caller: &Caller) -> bool {
+    caller.staff.iter().any(|role| matches!(role, StaffRole::Pharmacist | StaffRole::Qa))
 }

@@ -41,18 +41,18 @@ pub async fn undo(
     let id = parse_id(&request.dispensing)?;
     controlled::require_intact(node, member, id)?;
     let reason = reason.map(|text| checked_text("reason", text)).transpose()?;
-    if reason.is_none()
-        && request.amount.is_none()
-        && let Some((product, ..)) = outstanding(node, member, &id, &request.code)?
-        && controlled::needs_undo_reason(&LedgerIndex::new(&node.view()), member, &product)?
+    if request.amount.is_none()
+        && let Some((product, _, quantity)) = outstanding(node, member, &id, &request.code)?
     {
-        return Err(invalid::parameter("reason").because("invalid.undo-reason"));
+        if reason.is_none() && controlled::needs_undo_reason(&LedgerIndex::new(&node.view()), member, &product)? {
+            return Err(invalid::parameter("reason").because("invalid.undo-reason"));
+        }
+        // Store the reason first, so that a crash leaves no undo without it.
+        if quantity.value > 0 {
+            node.db().write(member, |tx| controlled::UNDO_REASONS.set(tx, &(member, id), reason.as_ref()))?;
+        }
     }
-    let done = super::undo(submitter, records, call, site, request).await?;
-    if let Some(reason) = reason.filter(|_| request.amount.is_none()) {
-        node.db().write(member, |tx| controlled::UNDO_REASONS.insert(tx, &(member, id), &reason))?;
-    }
-    Ok(done)
+    super::reverse(submitter, records, (call, site), request, reason.is_some()).await
 }
 
 /// Records that a part of a dispensed unit was not used, and was destroyed. No stock moves. A second entry replaces the first.

@@ -17,6 +17,7 @@ use crate::{
                 service::{
                     batch::{Batch, signed},
                     corrections::{Correction, Moment, RECOUNTS, Unexplained, note_count},
+                    pack_counts,
                     restatement::RESTATEMENTS,
                     surplus::restored_units,
                 },
@@ -176,9 +177,15 @@ pub(super) fn find(
 pub(super) fn note_counts(
     node: &Node,
     tx: &Transaction<'_>,
-    (index, id): (&LedgerIndex<'_>, StocktakeId),
+    (book, id): (&StockBook, StocktakeId),
     stocktake: &Stocktake,
 ) -> Result<(), Problem> {
+    let index = &book.index();
+    for ((_, pack), scan) in SCANS.under(tx, &id).collect::<Result<Vec<_>, _>>()? {
+        if contents(book, id, &pack, &scan)?.is_some() {
+            pack_counts::note_count(tx, index, &(id.member, pack), node.clock().now().0)?;
+        }
+    }
     let ward = stocktake.ward;
     // A line without stock is not on the sheet, and staff have found none of it.
     for key in RECOUNTS.all(tx).keys().collect::<Result<Vec<_>, _>>()? {

@@ -165,7 +165,7 @@ pub fn approve(
         }
         require_countersigner(&book.index(), id.member, &found)?;
         (record.stocktake.status, record.stocktake.approved) = (StocktakeStatus::Booking, Some(approved));
-        differences::note_counts(submitter.node, tx, (&book.index(), id), &record.stocktake)?;
+        differences::note_counts(submitter.node, tx, (&book, id), &record.stocktake)?;
         record.approved_at = book.position();
         id.save(tx, &record)?;
         for (number, mut difference) in (0_u64..).zip(found) {

@@ -239,7 +239,7 @@ impl JournalWriter<'_> {
         [surplus, loss]: [i64; 2],
     ) -> Result<(), Problem> {
         let Some(key) = self.count_after(counted, site, original)? else { return Ok(()) };
-        let (.., time_ms) = COUNTS.require(self.tx, &key)?;
+        let time_ms = self.time_of_count(&key)?;
         self.take_differences(counted, site, &mut Correction { original, change: surplus, is_amendment: true })?;
         let count = Unexplained { difference: -loss, ..Unexplained::default() };
         let size = self.stock(right, site)?.contents.size();
@@ -254,6 +254,11 @@ impl JournalWriter<'_> {
     ) -> Result<Option<i64>, Problem> {
         let Some(key) = self.count_after(batch, site, original)? else { return Ok(None) };
         self.difference_of((batch, site), &key).map(Some)
+    }
+
+    /// Returns the time of a count, in Unix ms.
+    pub(super) fn time_of_count(&self, count: &CountKey) -> NodeResult<u64> {
+        Ok(COUNTS.require(self.tx, count)?.2)
     }
 
     pub(super) fn difference_of(&self, (batch, site): (&Batch, SiteId), count: &CountKey) -> Result<i64, Problem> {

@@ -20,6 +20,7 @@ pub(crate) mod location;
 mod missing_holds;
 pub(crate) mod mixes;
 pub mod overview;
+pub(crate) mod pack_counts;
 mod quantities;
 mod replacements;
 pub mod requests;

@@ -3,6 +3,7 @@
 use super::{
     batch::{Batch, signed},
     corrections::{CORRECTIONS, COUNT_EXPLAINED, Correction, Moment},
+    pack_counts::{self, CountMark, PACK_COUNTS},
     returned_boxes, scan,
     scanned_boxes::BOX_ENTRIES,
     totals,
@@ -10,7 +11,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::own::{self, BatchKey},
-    pack_history::{HistoryReader, LOOSE_RETURNS, is_in_units},
+    pack_history::{HistoryReader, is_in_units},
     stock::counted::types::{EntryDetails, EntryKind},
     stock::late::LateEntry,
 };
@@ -58,9 +59,13 @@ impl JournalWriter<'_> {
         let batch = self.batch_of_pack(pack, history.full, site)?;
         self.append(EntryKind::Adjustment, &batch, site, signed(units), details(pack, reason))?;
         let key = (self.booking.member, pack.clone());
-        let dispensings = history.dispensings.len() as u64;
-        let undone = undone_units(self, pack, dispensings)? + u64::from(history.full);
-        SURPLUSES.insert(self.tx, &key, &Surplus { line: (batch.key(key.0), site), units, dispensings, undone })?;
+        let mark = CountMark::new(&self.index, &key, self.now.0)?;
+        let line = (batch.key(key.0), site);
+        SURPLUSES.insert(
+            self.tx,
+            &key,
+            &Surplus { line, units: signed(units), explained: 0, mark, size: history.full },
+        )?;
         Ok(returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?)
     }
 }
@@ -75,64 +80,82 @@ pub(crate) fn possible_rest(index: &LedgerIndex<'_>, member: MemberId, pack: &Pa
     Ok(size.map_or(0, |size| size.saturating_sub(history.full)))
 }
 
-/// Takes a pack's surplus back, as far as an undo or a corrected size has put those units into the pack.
+/// Takes a pack's surplus back, as far as an undo or a corrected size has put those units into the pack. Restores it
+/// if a late entry takes them out again.
 pub(crate) fn explain(node: &Node, booking: Booking<'_>, pack: &PackId) -> Result<(), Problem> {
     let key = (booking.member, pack.clone());
-    if !SURPLUSES.contains(&node.view(), &key)? {
-        let Some(number) = BOX_ENTRIES.get(&node.view(), &key)? else { return Ok(()) };
-        return writer::commit(node, booking, EntryKind::Adjustment, |journal| explain_box(journal, pack, number))
-            .map(drop);
+    let view = node.view();
+    let box_entry = BOX_ENTRIES.get(&view, &key)?;
+    if box_entry.is_none() && !PACK_COUNTS.contains(&view, &key)? {
+        return Ok(());
     }
     let booked = writer::commit(node, booking, EntryKind::Adjustment, |journal| {
-        let Surplus { line: ((_, product, lot), site), units, dispensings, undone } =
-            SURPLUSES.require(journal.tx, &key)?;
-        let batch = Batch::find(&journal.index, &product, &lot)?;
-        let full = HistoryReader::new(&journal.index).read(pack)?.full;
-        let now_undone = undone_units(journal, pack, dispensings)? + u64::from(full);
-        let explained = now_undone.saturating_sub(undone).min(units).min(journal.stock(&batch, site)?.units);
-        if explained > 0 {
-            let original = journal.append(
-                EntryKind::Adjustment,
-                &batch,
-                site,
-                -signed(explained),
-                details(pack, COUNT_EXPLAINED.into()),
-            )?;
-            // As a correction, it has the cost of the surplus.
-            CORRECTIONS.insert(
-                journal.tx,
-                &(key.0, original),
-                &Correction { original, change: 0, is_amendment: true },
-            )?;
-            returned_boxes::add(journal.tx, &key, (&product, lot), -signed(explained))?;
+        if let Some(number) = box_entry {
+            explain_box(journal, &key, number)?;
         }
-        let rest =
-            Surplus { line: (batch.key(key.0), site), units: units - explained, dispensings, undone: now_undone };
-        Ok(SURPLUSES.insert(journal.tx, &key, &rest)?)
+        let change = SURPLUSES.get(journal.tx, &key)?.map_or(Ok(0), |it| explain_contents(journal, &key, it))?;
+        Ok(pack_counts::settle(journal.tx, &journal.index, &key, change)?)
     });
     booked.map(drop)
 }
 
+/// Returns the units of the surplus that it has taken back.
+fn explain_contents(
+    journal: &mut JournalWriter<'_>,
+    key @ (member, pack): &(MemberId, PackId),
+    surplus: Surplus,
+) -> Result<i64, Problem> {
+    let ((_, product, lot), site) = surplus.line.clone();
+    let batch = Batch::find(&journal.index, &product, &lot)?;
+    let growth = i64::from(HistoryReader::new(&journal.index).read(pack)?.full) - i64::from(surplus.size);
+    let explained = (surplus.mark.refill(&journal.index, key)? + growth).clamp(0, surplus.units);
+    let change = (explained - surplus.explained).min(signed(journal.stock(&batch, site)?.units));
+    if change != 0 {
+        let details = details(pack, COUNT_EXPLAINED.into());
+        let original = journal.append(EntryKind::Adjustment, &batch, site, -change, details)?;
+        // As a correction, it has the cost of the surplus.
+        CORRECTIONS.insert(
+            journal.tx,
+            &(*member, original),
+            &Correction { original, change: 0, is_amendment: true },
+        )?;
+        returned_boxes::add(journal.tx, key, (&product, lot), -change)?;
+        SURPLUSES.insert(journal.tx, key, &Surplus { explained: surplus.explained + change, ..surplus })?;
+    }
+    Ok(change)
+}
+
 /// Like [`explain`], for a box that left the counted stock by the entry `number`, and was then counted with its batch.
-fn explain_box(journal: &mut JournalWriter<'_>, pack: &PackId, number: u64) -> Result<(), Problem> {
+fn explain_box(journal: &mut JournalWriter<'_>, pack: &(MemberId, PackId), number: u64) -> Result<(), Problem> {
     let member = journal.booking.member;
     let entry = super::journal::entry(journal.tx, member, number)?;
     let batch = Batch::find(&journal.index, &names::product(&entry.product)?, &names::lot(&entry.lot)?)?;
     let site = SiteId(entry.site);
     let original = Correction::root(journal.tx, member, number)?;
     let key = (batch.key(member), site, original);
-    let units = undone_units(journal, pack, 1)?;
-    if units == 0 || RESTORED_BOXES.contains(journal.tx, &key)? {
+    let Some(count) = journal.count_after(&batch, site, original)? else {
+        let units = CountMark { dispensings: 1, time_ms: journal.now.0, baseline: 0 }.refill(&journal.index, pack)?;
+        let undone_ms = RESTORED_BOXES.get(journal.tx, &key)?.map_or(journal.now.0, |it| it.0);
+        return Ok(RESTORED_BOXES.set(journal.tx, &key, (units > 0).then_some(&(undone_ms, units.unsigned_abs())))?);
+    };
+    // The count has seen the undo, or has counted the box by itself.
+    let earlier = EXPLAINED_BOXES.get(journal.tx, pack)?;
+    if earlier.is_none() && (RESTORED_BOXES.contains(journal.tx, &key)? || PACK_COUNTS.contains(journal.tx, pack)?) {
         return Ok(());
     }
-    let difference = journal.difference_after((&batch, site), original)?;
-    RESTORED_BOXES.insert(journal.tx, &key, &(journal.now.0, if difference.is_some() { 0 } else { units }))?;
-    let Some(surplus @ 1..) = difference else { return Ok(()) };
-    let stock = journal.stock(&batch, site)?;
-    let change = surplus.min(signed(units.min(stock.free())));
-    if change != surplus || change != signed(units) {
+    let earlier = earlier.unwrap_or(0);
+    let mark = CountMark { dispensings: 1, time_ms: journal.time_of_count(&count)?, baseline: 0 };
+    let units = mark.refill(&journal.index, pack)?;
+    let surplus = (journal.difference_of((&batch, site), &count)? + earlier).max(0);
+    let change = (units.clamp(0, surplus) - earlier).min(signed(journal.stock(&batch, site)?.free()));
+    let explained = earlier + change;
+    if units > 0 && surplus > 0 && (explained != surplus || explained != units) {
         journal.request_recount(&batch, site)?;
     }
+    if change == 0 {
+        return Ok(());
+    }
+    EXPLAINED_BOXES.insert(journal.tx, pack, &explained)?;
     journal.correct((&batch, site), Correction { original, change, is_amendment: true }, |_| Ok(())).map(drop)
 }
 
@@ -178,16 +201,6 @@ pub(crate) fn restored_units(
     Ok(sum)
 }
 
-/// Sums the units that went back into a pack from its first `count` dispensings.
-fn undone_units(journal: &JournalWriter<'_>, pack: &PackId, count: u64) -> Result<u64, Problem> {
-    let mut units = 0;
-    for (_, it) in (0..count).zip(HistoryReader::new(&journal.index).read(pack)?.dispensings) {
-        let loose = LOOSE_RETURNS.get(journal.index.view(), &(pack.clone(), it.id))?.map_or(0, |(units, _)| units);
-        units += u64::from(it.returned.saturating_sub(loose));
-    }
-    Ok(units)
-}
-
 fn details(pack: &PackId, reason: String) -> EntryDetails {
     EntryDetails { reason: Some(reason), serial: Some(pack.serial.as_str().to_owned()), ..EntryDetails::default() }
 }
@@ -195,15 +208,18 @@ fn details(pack: &PackId, reason: String) -> EntryDetails {
 /// The surplus of a pack's newest count.
 struct Surplus {
     line: (BatchKey, SiteId),
-    units: u64,
-    /// The number of dispensings before the count, and their units that are known to be back in the pack, plus
-    /// its size.
-    dispensings: u64,
-    undone: u64,
+    units: i64,
+    /// The part of the units that has been taken back.
+    explained: i64,
+    mark: CountMark,
+    /// The units in the full pack at the count.
+    size: u16,
 }
 
-struct_codec!(Surplus { line, units, dispensings, undone });
+struct_codec!(Surplus { line, units, explained, mark, size });
 
-const SURPLUSES: Table<(MemberId, PackId), Surplus> = Table::new("pack-surplus");
+const SURPLUSES: Table<(MemberId, PackId), Surplus> = Table::new("pack-count-surplus");
+/// The part of a batch's surplus that each undone box has taken back.
+const EXPLAINED_BOXES: Table<(MemberId, PackId), i64> = Table::new("stock-explained-box");
 /// The time of the undo and the units that no count has explained, by the entry that took the box from its line.
 const RESTORED_BOXES: Table<(BatchKey, SiteId, u64), (u64, u64)> = Table::new("stock-restored-box");

@@ -105,7 +105,7 @@ impl StockBook {
         let mut units = UnexplainedUnits::default();
         for (at, step) in index.custody(&index.paths().pack(pack))? {
             let kind = step.entry().kind;
-            if !matches!(kind, number::WRITE_OFF_PARTLY | number::PACK_SIZE_CORRECT)
+            if !matches!(kind, number::WRITE_OFF_PARTLY | number::DISPENSE | number::PACK_SIZE_CORRECT)
                 || history::block_time(&index, at)?.0 < time_ms
             {
                 continue;
@@ -116,6 +116,11 @@ impl StockBook {
                     let is_counted = ADJUSTMENTS.contains(&self.rows, &(self.member, body.idempotency))?;
                     units.all += u64::from(fields.amount.get());
                     units.counted += if is_counted { fields.amount.get().into() } else { 0 };
+                }
+                Act::Dispense(_) if ADJUSTMENTS.contains(&self.rows, &(self.member, body.idempotency))? => {
+                    let (_, left) = PastContents::default().read(&index, pack, at)?;
+                    units.all += u64::from(left);
+                    units.counted += u64::from(left);
                 }
                 Act::PackSizeCorrect(fields) => {
                     let (full, left) = PastContents::default().read(&index, pack, at)?;

@@ -12,6 +12,7 @@ use self::replay::{JournalReplay, LogReplay};
 use super::holds::HoldNotes;
 use crate::domain::{
     medicines::{service::own, types::quantity::PackContents},
+    pack_history::ADJUSTMENTS,
     stock::{counted::service::batch::signed, inventory::types::balance::StockFlows},
 };
 use jiff::Timestamp;
@@ -239,8 +240,6 @@ const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), Movements>
 const FULL_PACKS: Table<(MemberId, ProductCode, Lot), u16> = Table::new("book2-full-pack");
 /// The batches whose value in [`FULL_PACKS`] has changed.
 const RESIZED: Table<(MemberId, ProductCode, Lot), ()> = Table::new("book2-resized");
-/// The request IDs of the corrections of opened packs.
-const ADJUSTMENTS: Table<(MemberId, Digest), ()> = Table::new("book-adjustment");
 /// The time zone of [`DAYS`] and [`MONTHS`].
 const TIME_ZONES: Table<MemberId, String> = Table::new("book2-zone");
 const DAYS: Table<(MemberId, Day, StockKey), Movements> = Table::new("book2-day");

@@ -125,6 +125,15 @@ impl EventPosting<'_> {
             LATE_MOVEMENTS.insert(self.tx, &(self.member, true, self.position.0), &late)?;
         }
         let act = body.act;
+        if let Act::Dispense(fields) = &act
+            && self.flow_of(body.idempotency, Flow::Dispensed)? == Flow::Adjusted
+        {
+            fields
+                .items
+                .packs
+                .iter()
+                .try_for_each(|it| self.apply(&it.pack, Effect::Take(Flow::Adjusted, u16::MAX)))?;
+        }
         if let Some(effect) = effect_of(&act, is_own) {
             for pack in history::packs_at(&self.index, items::affected_by(&act), self.position)? {
                 self.apply(&pack, effect)?;

@@ -1,0 +1,193 @@
+//! Undoing a dispensing from a pack with a serial after the undo period, or once the pack is gone.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, Staff, gtin,
+    late::as_of_now,
+    months::{end_month, wait},
+    pack_code,
+    prescriptions::{DISPENSE, with},
+    trace_code, units,
+};
+use crate::{jobs::unlimited, test_node::TestNode};
+use medproof_basics::caller::{PurposeOfUse, StaffRole};
+use medproof_core::identity::MemberId;
+use serde_json::{Value, json};
+
+const UNDO: &str = "/v1/dispensings/undo";
+const CORRECT: &str = "/v1/dispensings/undo?reason=Wrong+bed";
+
+async fn status(staff: Staff<'_>, done: &Value) -> Value {
+    staff.get(&format!("/fhir/MedicationDispense/{}", done["record"].as_str().unwrap())).await["status"].clone()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pharmacist_corrects_the_patient_after_the_undo_period() {
+    for tablets in [10, 4] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let product = gtin(1);
+        let code = pack_code(&product, "A1", "S1");
+        staff.buy(&product, 10, "10").await;
+        staff.set("/v1/stock/prices", json!({ "product": product, "price": "20" })).await;
+        wait(&node, 1);
+        let paper = async || json!({ "patient": staff.patient().await, "code": code, "quantity": units(tablets) });
+        let again = as_of_now(&node, DISPENSE);
+        let done = staff.post(DISPENSE, paper().await).await;
+        let clean = staff.amounts().await;
+        let (_, report) = end_month(&node);
+        let ended = staff.get(&report).await;
+        wait(&node, 11 * 24);
+
+        let named = json!({ "dispensing": done["id"], "code": code });
+        let refused = staff.send(UNDO, &named).await;
+        assert!(refused.code() == "rules.undo.days" && refused.text().contains("with a reason"), "{}", refused.text());
+        assert_eq!(staff.refusal(CORRECT, with(named.clone(), "amount", 1)).await, "rules.undo.days");
+        let nurse = node.token_of(MemberId(HOSPITAL), &[StaffRole::Nurse], PurposeOfUse::Treat);
+        assert_eq!(node.call("POST", CORRECT, Some(&nurse), &named.to_string()).await.code(), "rules.undo.days");
+
+        staff.post(CORRECT, named.clone()).await;
+        assert_eq!(staff.refusal(&format!("{UNDO}?reason=Twice"), named).await, "rules.undo.nothing");
+        assert_eq!(status(staff, &done).await, "entered-in-error");
+        assert_eq!((staff.balanced_units(&product).await, staff.affected(&product, "A1").await), (100, [0, 0]));
+        assert_eq!(staff.amounts().await, "0 100 0 0 100 0");
+        assert!(staff.get(&format!("/v1/stock/card?product={product}")).await.to_string().contains("Wrong bed"));
+        let shipment = staff.send(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), &json!([code])).await.text();
+        assert!(shipment.contains("rules.state.partly-dispensed"), "{shipment}");
+
+        staff.post(&again, paper().await).await;
+        assert_eq!((staff.amounts().await, staff.affected(&product, "A1").await), (clean, [1, 0]));
+        assert_eq!(staff.get(&report).await, ended);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_patient_is_corrected_after_the_rest_of_the_pack_has_gone() {
+    for removal in ["destroy?reason=2", "stolen", "return-outside?reason=1"] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let product = gtin(1);
+        let code = pack_code(&product, "A1", "S1");
+        staff.buy(&product, 10, "10").await;
+        staff.set("/v1/stock/prices", json!({ "product": product, "price": "20" })).await;
+        wait(&node, 1);
+        let paper = async || json!({ "patient": staff.patient().await, "code": code, "quantity": units(6) });
+        let again = as_of_now(&node, DISPENSE);
+        let done = staff.post(DISPENSE, paper().await).await;
+        wait(&node, 1);
+        staff.post(&format!("/v1/packs/{removal}"), json!([code])).await;
+        let clean = staff.amounts().await;
+
+        let named = json!({ "dispensing": done["id"], "code": code });
+        assert!(staff.send(UNDO, &named).await.text().contains("with a reason"), "{removal}");
+        staff.post(CORRECT, named.clone()).await;
+        for path in [CORRECT, "/v1/dispensings/return"] {
+            assert_eq!(staff.refusal(path, named.clone()).await, "rules.undo.nothing");
+        }
+        assert_eq!(status(staff, &done).await, "entered-in-error");
+        assert_eq!((staff.balanced_units(&product).await, staff.affected(&product, "A1").await), (90, [0, 0]));
+
+        let right = staff.post(&again, paper().await).await;
+        assert_eq!(right["warnings"], json!(["late-entry"]), "{removal}");
+        let listed = staff.get(&format!("{DISPENSE}?code=(01){product}(21)S1")).await;
+        assert_eq!(listed["dispensings"][0]["record"], right["record"]);
+        staff.refusal(&again, paper().await).await;
+        assert_eq!((staff.amounts().await, staff.affected(&product, "A1").await), (clean, [1, 0]), "{removal}");
+        assert_eq!(staff.balanced_units(&product).await, 90);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_missing_pack_is_missing_again_however_late_its_paper_is_undone() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = staff.receive_boxes(1, "Examplol", 2).await;
+    let path = as_of_now(&node, DISPENSE);
+    wait(&node, 1);
+    staff.post("/v1/stocktakes", json!({})).await;
+    staff.post("/v1/stocktakes/1/count", json!({ "scans": [codes[0]] })).await;
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    let paper = json!({ "patient": staff.patient().await, "code": codes[1] });
+    let done = staff.post(&path, paper.clone()).await;
+    wait(&node, 40 * 24);
+    // A second paper runs the pack's job, which has stopped waiting by now.
+    staff.refusal(&path, paper).await;
+    staff.post(CORRECT, json!({ "dispensing": done["id"], "code": codes[1] })).await;
+    let stock = async |field| staff.units(&trace_code(1, 0).0, field).await;
+    assert_eq!([stock("on_hand").await, stock("usable").await], [20, 10]);
+}
+
+/// Books `typed` tablets of a box for the `real` ones, counts it with `lost` fewer, and corrects that after `step`.
+async fn correct_after_count(staff: Staff<'_>, product: &str, [typed, real, lost]: [i64; 3], step: &str) {
+    let case = format!("typed {typed}, real {real}, lost {lost}, {step}");
+    let code = pack_code(product, "A1", "S1");
+    let paper =
+        async |count| json!({ "patient": staff.patient().await, "code": code, "quantity": units(count as u64) });
+    staff.buy(product, 10, "10").await;
+    let again = as_of_now(staff.node, DISPENSE);
+    let done = staff.post(DISPENSE, paper(typed).await).await;
+    let left = 10 - real - lost;
+    let count = async |left: i64| {
+        wait(staff.node, 1);
+        let number = &staff.post("/v1/stocktakes", json!({ "products": [product] })).await["number"];
+        let batch = json!({ "product": product, "lot": "A1", "quantity": 9 });
+        let found = json!({ "batches": [batch], "opened": [{ "code": code, "left": left }] });
+        staff.post(&format!("/v1/stocktakes/{number}/count"), found).await;
+        staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Monthly" })).await;
+        wait(staff.node, 1);
+    };
+    count(left).await;
+    let mut later = 0;
+    match step {
+        "emptied" => later = staff.post(DISPENSE, paper(left.min(10 - typed)).await).await["amount"].as_i64().unwrap(),
+        "destroyed" => _ = staff.post("/v1/packs/destroy?reason=2", json!([code])).await,
+        "counted again" => count(left.min(10 - typed)).await,
+        _ => {}
+    }
+    let before = staff.balanced_units(product).await;
+    staff.post(CORRECT, json!({ "dispensing": done["id"], "code": code })).await;
+    assert_eq!(staff.post(&again, paper(real).await).await["warnings"], json!(["late-entry"]), "{case}");
+
+    // A second patient may have got the difference, so only a recount can tell that it was lost.
+    let unsure = if step == "destroyed" { 0 } else { (typed - real).min(lost).max(0) };
+    let has_task = staff.get("/v1/stock/tasks").await["tasks"].to_string().contains(product);
+    assert_eq!((staff.balanced_units(product).await, has_task), (before + unsure, unsure > 0), "{case}");
+    let report = staff.get(&format!("/v1/stock/value?from=2020-01-01&product={product}")).await;
+    assert_eq!(report["sum"]["sales"]["amount"], format!("{}.00", real + later), "{case}");
+    let totals = &staff.get(&format!("/v1/recalls/recipients?product={product}&lot=A1")).await["totals"];
+    assert_eq!([&totals["patients"], &totals["without_patient"]], [1 + later.min(1), 0], "{case}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_correction_leaves_an_opened_pack_as_it_was_counted() {
+    for step in ["kept", "emptied", "destroyed", "counted again"] {
+        let node = TestNode::region(&unlimited()).await;
+        let cases = [2, 4, 6].into_iter().flat_map(|real| [-2, -1, 0, 1, 3].map(|lost| [4, real, lost]));
+        // The second count would have to include the surplus.
+        let cases = cases.filter(|[typed, real, lost]| step != "counted again" || real + lost >= *typed);
+        for (number, case) in (1..).zip(cases) {
+            correct_after_count(Staff::of(&node, HOSPITAL), &gtin(number), case, step).await;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn correcting_the_patient_of_a_whole_box_keeps_the_count_of_its_batch() {
+    for found in [8, 9, 10, 11] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        staff.buy(&gtin(1), 10, "10").await;
+        let code = pack_code(&gtin(1), "A1", "S1");
+        let paper = async || json!({ "patient": staff.patient().await, "code": code });
+        let again = as_of_now(&node, DISPENSE);
+        let mut done = staff.post(DISPENSE, paper().await).await;
+        wait(&node, 1);
+        staff.post(&staff.count_packs(&gtin(1), found).await, json!({ "reason": "Monthly" })).await;
+        let counted = staff.amounts().await;
+        for _ in 0..2 {
+            wait(&node, 12 * 24);
+            staff.post(CORRECT, json!({ "dispensing": done["id"], "code": code })).await;
+            done = staff.post(&again, paper().await).await;
+            assert_eq!(staff.amounts().await, counted, "{found}");
+        }
+    }
+}
