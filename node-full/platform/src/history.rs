@@ -134,13 +134,17 @@ pub fn packs_at(index: &LedgerIndex<'_>, mut items: Vec<CanonicalItem>, position
 /// Returns true if the return at `position` put `item` into the consignee's stock without a receipt. The rules do so
 /// for opened and quarantined goods, which cannot be in transit.
 ///
-/// The item's state at that time is gone, so this looks at what happened to it next.
+/// The item's state at that time is gone, so this looks at what happened to it next, and else at its earlier events.
 pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
     let path = item.path(&index.paths());
-    for (_, step) in index.custody(&path)?.into_iter().filter(|(at, _)| at.0 > position.0) {
+    let steps = index.custody(&path)?;
+    let earlier = || steps.iter().filter(|(at, _)| *at < position).map(|(_, step)| step.entry().kind);
+    for (_, step) in steps.iter().filter(|(at, _)| *at > position) {
         match step.entry().kind {
-            number::LOCK | number::UNLOCK | number::QUARANTINE | number::RELEASE | number::READING => {}
-            number::RECEIVE | number::SHIP_CANCEL | number::RETURN | number::STOLEN | number::LOST => return Ok(false),
+            number::RETURN | number::STOLEN | number::LOST if is_opened_or_quarantined(earlier()) => return Ok(true),
+            number::LOCK | number::UNLOCK | number::QUARANTINE | number::RELEASE | number::READING | number::RETURN => {
+            }
+            number::RECEIVE | number::SHIP_CANCEL | number::STOLEN | number::LOST => return Ok(false),
             _ => return Ok(true),
         }
     }
@@ -149,6 +153,23 @@ pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, positi
         Some(Leaf::Unit(unit)) => unit_stock_status(&unit) == StockStatus::Held,
         _ => false,
     })
+}
+
+/// Returns true if these events of an item leave it opened, or quarantined at its holder.
+fn is_opened_or_quarantined(kinds: impl Iterator<Item = EventKind>) -> bool {
+    let [mut is_opened, mut was_opened, mut is_quarantined, mut is_in_transit] = [false; 4];
+    for kind in kinds {
+        match kind {
+            number::DISPENSE | number::DISPENSE_PARTLY | number::DISPENSE_RETURN | number::WRITE_OFF_PARTLY => {
+                was_opened = std::mem::replace(&mut is_opened, true);
+            }
+            number::UNDO => is_opened = was_opened,
+            number::QUARANTINE | number::RELEASE => is_quarantined = kind == number::QUARANTINE,
+            number::RECEIVE | number::SHIP_CANCEL | number::PACK_RECORD => is_in_transit = false,
+            _ => is_in_transit |= is_sending(kind) && !is_quarantined,
+        }
+    }
+    is_opened || (is_quarantined && !is_in_transit)
 }
 
 /// Returns the log index and the kind of the last event before `end` that sent the item away.

@@ -14,6 +14,7 @@ mod letter_codes;
 mod letter_mistakes;
 mod letter_model;
 mod letters;
+mod loose_returns;
 mod medicines;
 mod mixed_stock;
 mod model;

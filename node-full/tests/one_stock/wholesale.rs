@@ -2,7 +2,7 @@
 
 use super::{
     HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, counts::on_hand_and_usable, gtin, pack_code,
-    prescriptions::with, region, tablets, units,
+    prescriptions::with, region, tablets,
 };
 use crate::{stock_balance::fields, test_node::TestNode};
 use medproof_basics::clock::format_time;
@@ -10,11 +10,11 @@ use medproof_core::header::UnixMillis;
 use medproof_pharmacy::workflows::dispensing::service::counted;
 use serde_json::{Value, json};
 
-const WHOLESALER: u32 = 9;
+pub(super) const WHOLESALER: u32 = 9;
 const CASE: &str = "(00)095040000000000011";
 
 /// Buys six packs at 5, the last two of them in a case, and returns their codes.
-async fn stock_up(seller: Staff<'_>) -> Vec<String> {
+pub(super) async fn stock_up(seller: Staff<'_>) -> Vec<String> {
     let codes = Vec::from_iter((0..6).map(|it| pack_code(&gtin(1), "A1", &format!("S{it}"))));
     let line =
         |(at, code)| json!({ "code": code, "medicine": tablets("Examplol"), "case": (at > 3).then_some(&CASE[4..]) });
@@ -24,7 +24,7 @@ async fn stock_up(seller: Staff<'_>) -> Vec<String> {
 }
 
 /// Orders two packs, and ships `codes` under that order.
-async fn sell(node: &TestNode, price: &str, codes: Value) {
+pub(super) async fn sell(node: &TestNode, price: &str, codes: Value) {
     let lines = json!([{ "product": gtin(1), "quantity": 2, "price": price }]);
     let order = json!({ "number": format!("PO-{price}"), "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
     Staff::of(node, OTHER_HOSPITAL).post("/v1/purchase-orders", order).await;
@@ -92,11 +92,11 @@ async fn packs_that_the_buyer_doubts_are_quarantined_at_the_seller() {
     }
 }
 
-const SHIP: &str = "/v1/stock/ship";
-const TAKE_BACK: &str = "/v1/stock/customer-return";
+pub(super) const SHIP: &str = "/v1/stock/ship";
+pub(super) const TAKE_BACK: &str = "/v1/stock/customer-return";
 
 /// Gives the seller 20 counted packs at a cost of 5, and orders 10 of them at 8.
-async fn order_counted(node: &TestNode) -> [Staff<'_>; 2] {
+pub(super) async fn order_counted(node: &TestNode) -> [Staff<'_>; 2] {
     let both @ [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(node, it));
     let lines = json!([{ "product": gtin(1), "name": "Examplol", "quantity": 10, "price": "8" }]);
     let order = json!({ "number": "PO-1", "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
@@ -105,11 +105,11 @@ async fn order_counted(node: &TestNode) -> [Staff<'_>; 2] {
     both
 }
 
-fn goods(lot: &str, quantity: u32) -> Value {
+pub(super) fn goods(lot: &str, quantity: u32) -> Value {
     json!({ "order": "PO-1", "lines": [{ "code": batch_code(&gtin(1), lot), "quantity": quantity }] })
 }
 
-async fn incoming(staff: Staff<'_>) -> Value {
+pub(super) async fn incoming(staff: Staff<'_>) -> Value {
     fields(&staff.get("/v1/stock/shipments").await["batches"], &["lot", "in_transit", "returning"])
 }
 
@@ -403,56 +403,4 @@ async fn an_opened_counted_pack_is_on_the_road_until_its_seller_has_it() {
         assert_eq!([incoming(seller).await, incoming(buyer).await], [json!([]), json!([["A1", 1, 0]])]);
         assert_eq!([seller.balanced_units(&gtin(1)).await, buyer.balanced_units(&gtin(1)).await], [186, 4]);
     }
-}
-
-fn loose(units: u32) -> Value {
-    json!({ "order": "PO-1", "lines": [{ "code": batch_code(&gtin(1), "A1"), "loose_units": units }] })
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn each_return_of_loose_units_reaches_the_seller_and_they_add_up() {
-    let node = region().await;
-    let [seller, buyer] = order_counted(&node).await;
-    seller.post(SHIP, goods("A1", 5)).await;
-    buyer.post("/v1/goods-in", goods("A1", 5)).await;
-    let paper = json!({ "patient": buyer.patient().await, "code": batch_code(&gtin(1), "A1"), "quantity": units(50) });
-    let done = buyer.post("/v1/dispensings", paper).await;
-    for (count, returned) in [(3, 1), (4, 1), (3, 1), (8, 2), (5, 3)] {
-        buyer
-            .post("/v1/dispensings/return", json!({ "dispensing": done["id"], "quantity": units(count.into()) }))
-            .await;
-        buyer.post("/v1/stock/return", loose(count)).await;
-        let underway = &seller.get("/v1/stock/shipments").await["batches"];
-        assert_eq!(fields(underway, &["returning", "returning_units"]), json!([[1, count]]));
-        assert_eq!(seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"], 1);
-        let figures = &buyer.progress(&gtin(1), "A1").await["without_serials"];
-        assert_eq!([&figures["returned"], &figures["dispensed"]], [returned, 5 - returned]);
-        assert_eq!(seller.send(TAKE_BACK, &goods("A1", 1)).await.json()["is_confirmable"], true);
-        seller.post(TAKE_BACK, loose(count)).await;
-        assert_eq!(incoming(seller).await, json!([]));
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_pack_that_a_patient_has_returned_goes_back_to_its_seller_by_count() {
-    let node = region().await;
-    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
-    let codes = stock_up(seller).await;
-    sell(&node, "1", json!(codes[..2])).await;
-    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
-    seller.refusal(TAKE_BACK, with(goods("A1", 1), "confirmed", true)).await;
-    let done = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": codes[0] })).await;
-    let recall = json!({ "product": gtin(1), "lot": "A1", "measure": "recall" });
-    Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
-    buyer.post("/v1/dispensings/return", json!({ "dispensing": done["id"], "code": codes[0] })).await;
-    buyer.post("/v1/stock/return", goods("A1", 1)).await;
-    let row = buyer.progress(&gtin(1), "A1").await;
-    assert_eq!([&row["packs"]["dispensed"], &row["without_serials"]["returned"]], [0, 1]);
-    assert_eq!(incoming(seller).await, json!([["A1", 0, 1]]));
-    assert_eq!(seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"], 1);
-    seller.post(TAKE_BACK, goods("A1", 1)).await;
-    seller.refusal(TAKE_BACK, with(goods("A1", 1), "confirmed", true)).await;
-    assert_eq!((incoming(seller).await, seller.amounts().await.as_str()), (json!([]), "0 30 5 0 25 1"));
-    let lines = &seller.get("/v1/purchase-orders/PO-1").await["lines"];
-    assert_eq!(fields(lines, &["received", "returned", "in_transit"]), json!([[1, 1, 0]]));
 }

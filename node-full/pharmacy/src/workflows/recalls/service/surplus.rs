@@ -97,7 +97,7 @@ pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<Ou
 /// Returns true if a member takes the order's goods back by count. It then reports the returned goods itself.
 fn is_from_member(node: &Node, member: MemberId, order: Option<&str>) -> Result<bool, Problem> {
     let purchase = order.and_then(|order| Purchase::find(node, member, order).ok());
-    purchase.map_or(Ok(false), |it| Ok(it.is_shipped_by_count(None)? || !it.patient_returns(&node.view())?.is_empty()))
+    purchase.map_or(Ok(false), |it| it.takes_counted_returns(None))
 }
 
 /// Returns the time of the member's letter or of the recall on the ledger, whichever came first, or else `u64::MAX`.

@@ -83,9 +83,7 @@ fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[Bo
     for (item, line) in lines.iter().enumerate() {
         let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
         let mut orders = entries.filter(|it| it.kind == EntryKind::Receipt).filter_map(|it| it.details.order);
-        if !orders.any(|order| purchase.is_named(&order))
-            && !purchase.patient_returns(journal.tx)?.iter().any(|(_, lot)| lot.is_same(&line.lot))
-        {
+        if !orders.any(|order| purchase.is_named(&order)) && purchase.dispensed_of(&line.product, &line.lot)? == 0 {
             return Err(invalid::value("order", line.lot.as_str(), "invalid.order-batch").extra("item", item));
         }
     }

@@ -39,10 +39,15 @@ pub(super) fn find(
                 numbers.push(entry.details.order);
             }
         }
+        // Stock that never arrived by count has come back from patients.
+        if numbers.is_empty() {
+            numbers
+                .extend(Purchase::with_dispensed(node, member, &line.product, &line.lot)?.into_iter().rev().map(Some));
+        }
         let mut found = Purchases::new();
         for number in numbers.iter().rev().flatten() {
             let Ok(purchase) = Purchase::find(node, member, number) else { continue };
-            if purchase.is_shipped_by_count(delivery.supplier.as_deref())? {
+            if purchase.takes_counted_returns(delivery.supplier.as_deref())? {
                 found.push((number.clone(), purchase));
             }
         }
@@ -65,7 +70,9 @@ pub(super) fn append(
         for (number, purchase) in purchases {
             let kept = u64::from(purchase.kept_packs(journal.tx, &line.product, &line.lot)?);
             let packs = kept.min(rest.amount.packs);
-            let loose = if packs < kept { rest.amount.loose } else { 0 };
+            let room =
+                if packs < kept { u64::MAX } else { purchase.kept_units(journal.tx, &line.product, &line.lot)? };
+            let loose = rest.amount.loose.min(room);
             if packs + loose > 0 {
                 let part = BookedLine { amount: Amount { packs, loose }, ..line.clone() };
                 let delivery = Delivery { order: Some(number.clone()), ..delivery.clone() };

@@ -16,7 +16,6 @@ use super::{
 use crate::domain::{
     medicines::service::{own, pack_contents},
     money::Money,
-    pack_history::has_loose_returns,
     trade::types::orders::Supplier,
 };
 use medproof_basics::{
@@ -112,6 +111,26 @@ impl Purchase {
         Ok(Self { orders, order })
     }
 
+    /// Names the member's recent orders with packs of a batch that patients have had, newest first.
+    pub(crate) fn with_dispensed(
+        node: &Node,
+        member: MemberId,
+        product: &ProductCode,
+        lot: &Lot,
+    ) -> Result<Vec<String>, Problem> {
+        let orders = &Orders::read(node)?;
+        let code = product_text(product);
+        let mut found = Vec::new();
+        for head in orders.newest(member, None).take(MAX_SEARCHED_ORDERS) {
+            let order = Order::load(orders, head?)?;
+            if order.head.buyer == member && order.lines().unwrap_or_default().iter().any(|it| it.product == code) {
+                let purchase = Self { orders: Orders::read(node)?, order };
+                found.extend((purchase.dispensed_of(product, lot)? > 0).then(|| purchase.name()));
+            }
+        }
+        Ok(found)
+    }
+
     /// Returns true if `number` is this order's number or ID.
     pub(crate) fn is_named(&self, number: &str) -> bool {
         find(&self.orders, self.order.head.buyer, number, OrderRole::Buyer).is_ok_and(|it| it.id == self.order.head.id)
@@ -132,12 +151,13 @@ impl Purchase {
         self.order.head.seller
     }
 
-    /// Returns true if the supplier has shipped by count and, if `name` is given, has that name.
-    pub(crate) fn is_shipped_by_count(&self, name: Option<&str>) -> Result<bool, Problem> {
+    /// Returns true if the supplier is a member that takes goods back by count and, if `name` is given, has that name. It has
+    /// shipped by count, or patients may have returned its packs.
+    pub(crate) fn takes_counted_returns(&self, name: Option<&str>) -> Result<bool, Problem> {
         let Self { orders, order } = self;
         let Some(seller) = self.seller() else { return Ok(false) };
         let shipped = statement::Statement::of(orders, &orders.rows, order, seller)?;
-        Ok((shipped.is_outdated || !shipped.batches.is_empty())
+        Ok((shipped.is_outdated || !shipped.batches.is_empty() || !self.dispensed_batches()?.is_empty())
             && name.map_or(Ok(true), |name| has_name(&orders.index(), &order.supplier, name))?)
     }
 
@@ -160,7 +180,13 @@ impl Purchase {
         let (sent, received) =
             statement::FLOWS.get(rows, &(head.id, head.buyer, product.clone(), lot.clone()))?.unwrap_or_default();
         let of_product = self.returnable(rows)?.get(&self.key(product)?).copied().unwrap_or(0);
-        Ok(u32::try_from(of_product.min(received - sent)).unwrap_or(0))
+        Ok(u32::try_from(of_product.min(received - sent) + self.dispensed_of(product, lot)?).unwrap_or(0))
+    }
+
+    /// Returns the units that would fill up the opened pack among a batch's returns.
+    pub(crate) fn kept_units(&self, rows: &impl Readable, product: &ProductCode, lot: &Lot) -> Result<u64, Problem> {
+        let key = (self.order.head.id, self.order.head.buyer, product.clone(), lot.clone());
+        Ok(statement::LOOSE_RETURNED.get(rows, &key)?.map_or(0, |(loose, size)| size.saturating_sub(loose).into()))
     }
 
     /// Compares goods with what the order still allows after the bookings in `rows`, except that of `request`.
@@ -206,19 +232,22 @@ impl Purchase {
     /// Packs with serials are returned on the ledger, and would otherwise count twice, unless a patient has brought them back.
     pub(crate) fn check_return(&self, rows: &impl Readable, goods: Goods<'_>) -> Result<(), Problem> {
         let mut returnable = self.returnable(rows)?;
-        for (product, _) in self.patient_returns(rows)? {
+        for (product, _) in self.dispensed_batches()? {
             *returnable.entry(self.key(&product)?).or_default() += 1;
         }
         self.require_within(&returnable, goods)
     }
 
-    /// Lists the batch of each pack with a serial whose units a patient has returned, so that they are counted stock.
-    pub(crate) fn patient_returns(&self, rows: &impl Readable) -> Result<Vec<(ProductCode, Lot)>, Problem> {
-        let mut found = Vec::new();
-        for (pack, lot) in Tally::of(&self.orders, &self.order)?.dispensed_packs(&self.orders.index())? {
-            found.extend(has_loose_returns(rows, pack)?.then(|| (pack.product.clone(), lot)));
-        }
-        Ok(found)
+    /// Lists the batch of each pack with a serial from which patients have had something. What they return is counted stock.
+    pub(crate) fn dispensed_batches(&self) -> Result<Vec<(ProductCode, Lot)>, Problem> {
+        let tally = Tally::of(&self.orders, &self.order)?;
+        let packs = tally.dispensed_packs(&self.orders.index())?;
+        Ok(packs.into_iter().map(|(pack, lot)| (pack.product.clone(), lot)).collect())
+    }
+
+    /// Counts those packs of one batch.
+    pub(crate) fn dispensed_of(&self, product: &ProductCode, lot: &Lot) -> Result<i64, Problem> {
+        Ok(self.dispensed_batches()?.iter().map(|it| i64::from(it.0 == *product && it.1.is_same(lot))).sum())
     }
 
     fn require_within(&self, returnable: &BTreeMap<ProductCode, i64>, goods: Goods<'_>) -> Result<(), Problem> {
@@ -389,3 +418,6 @@ fn commit(
     node.local_changes().note(member, LocalChange::Orders);
     Ok(())
 }
+
+/// Maximum number of orders among which a return without an order looks for its own.
+const MAX_SEARCHED_ORDERS: usize = 10_000;

@@ -251,6 +251,6 @@ const NEWEST: Table<(MemberId, TradeId), (Digest, Digest)> = Table::new("order-s
 /// The packs that a party has sent and received.
 pub(super) const FLOWS: Table<FlowKey, (i64, i64)> = Table::new("order-counted-flow");
 /// The returned base units beyond whole packs, and those of a full pack.
-const LOOSE_RETURNED: Table<FlowKey, (u32, u32)> = Table::new("order-counted-opened");
+pub(super) const LOOSE_RETURNED: Table<FlowKey, (u32, u32)> = Table::new("order-counted-opened");
 /// The first journal entry of each sale of a batch.
 pub(crate) const SALES: Table<(MemberId, ProductCode, Lot, TradeId), u64> = Table::new("order-counted-sale");

@@ -13,7 +13,7 @@ use super::{
     store,
     store::Booking,
 };
-use crate::domain::trade::types::orders::OrderNote;
+use crate::domain::{pack_history::HistoryReader, trade::types::orders::OrderNote};
 use medproof_basics::{clock, db::Readable};
 use medproof_core::{
     coverage::is_same_lot,
@@ -132,10 +132,10 @@ impl Tally {
         Ok(found)
     }
 
-    /// Lists the received packs from which patients have had something, each with its batch.
+    /// Lists the packs from which patients have had something, each with its batch.
     pub(super) fn dispensed_packs(&self, index: &LedgerIndex<'_>) -> Result<Vec<(&PackId, Lot)>, Problem> {
         let mut found = Vec::new();
-        for pack in self.packs.keys() {
+        for pack in self.packs.keys().chain(&self.returned) {
             let steps = index.custody(&index.paths().pack(pack))?;
             if steps.iter().any(|(_, it)| matches!(it.entry().kind, number::DISPENSE | number::DISPENSE_PARTLY)) {
                 found.extend(index.lot_of(pack)?.map(|leaf| (pack, leaf.lot)));
@@ -224,8 +224,32 @@ impl Tally {
         for pack in &self.returned {
             counts.entry(key_of(&pack.product)?).or_default().returned += 1;
         }
+        for batch in &self.buyer.batches {
+            let progress = counts.get_mut(&key_of(&self.buyer.as_ordered(&batch.product)?)?);
+            if let Some(it) = progress.filter(|it| it.returned_by_count > 0) {
+                let twice = self.packs_counted_twice(index, batch)?.min(it.returned_by_count);
+                it.returned = it.returned.saturating_sub(twice);
+                it.returned_by_count -= twice;
+            }
+        }
         counts.values_mut().for_each(|it| it.received = it.received.saturating_sub(it.returned_by_count));
         Ok(counts)
+    }
+
+    /// Counts the packs of a batch's counted returns whose units only fill up opened packs that went back on the ledger.
+    fn packs_counted_twice(&self, index: &LedgerIndex<'_>, batch: &BatchFlow) -> Result<u64, Problem> {
+        let mut reader = HistoryReader::new(index);
+        let mut room = 0;
+        let mut size = batch.opened.map_or(1, |(_, size)| size.max(1).into());
+        for pack in self.returned.iter().filter(|it| names::product_text(&it.product) == batch.product) {
+            if index.lot_of(pack)?.is_some_and(|it| is_same_lot(it.lot.as_str(), &batch.lot)) {
+                let history = reader.read(pack)?;
+                let given = history.dispensings.iter().map(|it| u64::from(it.amount)).sum::<u64>();
+                room += given.min(history.full.saturating_sub(history.leaf.quantity_left).into());
+                size = u64::from(history.full).max(size);
+            }
+        }
+        Ok((room.saturating_add_signed(batch.lacking_units()) / size).min(batch.sent.into()))
     }
 
     /// Counts the goods that no shipment on the ledger covers.

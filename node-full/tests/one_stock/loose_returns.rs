@@ -1,0 +1,120 @@
+//! Returns of opened packs and of patients' medicine along the supply chain.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin,
+    prescriptions::with,
+    region, units,
+    wholesale::{SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
+};
+use crate::{stock_balance::fields, test_node::TestNode};
+use serde_json::{Value, json};
+
+fn loose(units: u32) -> Value {
+    json!({ "order": "PO-1", "lines": [{ "code": batch_code(&gtin(1), "A1"), "loose_units": units }] })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_return_of_loose_units_reaches_the_seller_and_they_add_up() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post(SHIP, goods("A1", 5)).await;
+    buyer.post("/v1/goods-in", goods("A1", 5)).await;
+    let paper = json!({ "patient": buyer.patient().await, "code": batch_code(&gtin(1), "A1"), "quantity": units(50) });
+    let done = buyer.post("/v1/dispensings", paper).await;
+    for (count, returned) in [(3, 1), (4, 1), (3, 1), (8, 2), (5, 3)] {
+        buyer
+            .post("/v1/dispensings/return", json!({ "dispensing": done["id"], "quantity": units(count.into()) }))
+            .await;
+        buyer.post("/v1/stock/return", loose(count)).await;
+        let underway = &seller.get("/v1/stock/shipments").await["batches"];
+        assert_eq!(fields(underway, &["returning", "returning_units"]), json!([[1, count]]));
+        assert_eq!(seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"], 1);
+        let figures = &buyer.progress(&gtin(1), "A1").await["without_serials"];
+        assert_eq!([&figures["returned"], &figures["dispensed"]], [returned, 5 - returned]);
+        assert_eq!(seller.send(TAKE_BACK, &goods("A1", 1)).await.json()["is_confirmable"], true);
+        seller.post(TAKE_BACK, loose(count)).await;
+        assert_eq!(incoming(seller).await, json!([]));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_that_a_patient_has_returned_goes_back_to_its_seller_by_count() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "1", json!(codes[..2])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
+    seller.refusal(TAKE_BACK, with(goods("A1", 1), "confirmed", true)).await;
+    let done = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": codes[0] })).await;
+    let recall = json!({ "product": gtin(1), "lot": "A1", "measure": "recall" });
+    Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
+    buyer.post("/v1/dispensings/return", json!({ "dispensing": done["id"], "code": codes[0] })).await;
+    buyer.post("/v1/stock/return", goods("A1", 1)).await;
+    let row = buyer.progress(&gtin(1), "A1").await;
+    assert_eq!([&row["packs"]["dispensed"], &row["without_serials"]["returned"]], [0, 1]);
+    assert_eq!(incoming(seller).await, json!([["A1", 0, 1]]));
+    assert_eq!(seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"], 1);
+    seller.post(TAKE_BACK, goods("A1", 1)).await;
+    seller.refusal(TAKE_BACK, with(goods("A1", 1), "confirmed", true)).await;
+    assert_eq!((incoming(seller).await, seller.amounts().await.as_str()), (json!([]), "0 30 5 0 25 1"));
+    let lines = &seller.get("/v1/purchase-orders/PO-1").await["lines"];
+    assert_eq!(fields(lines, &["received", "returned", "in_transit"]), json!([[1, 1, 0]]));
+}
+
+/// Sells two packs from the wholesaler to the hospital at 6 (order W1), and on to the other hospital at 10 (order PO-10).
+async fn sell_twice(node: &TestNode) -> ([Staff<'_>; 3], Vec<String>) {
+    let all @ [first, middle, last] = [WHOLESALER, HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(node, it));
+    let codes = stock_up(first).await[..2].to_vec();
+    let lines = json!([{ "product": gtin(1), "quantity": 2, "price": "6" }]);
+    let order = json!({ "number": "W1", "supplier": { "member": WHOLESALER }, "currency": "CNY", "lines": lines });
+    middle.post("/v1/purchase-orders", order).await;
+    first.post(&format!("/v1/packs/ship?consignee={HOSPITAL}&order=W1"), json!(codes)).await;
+    middle.post("/v1/packs/receive", json!(codes)).await;
+    sell(node, "10", json!(codes)).await;
+    last.post("/v1/packs/receive", json!(codes)).await;
+    (all, codes)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_opened_pack_and_its_returned_tablets_go_upstream_as_one_pack() {
+    for is_pack_first in [false, true] {
+        let node = region().await;
+        let ([first, middle, last], codes) = sell_twice(&node).await;
+        let paper = json!({ "patient": last.patient().await, "code": codes[0], "amount": 6 });
+        let done = last.post("/v1/dispensings", paper).await;
+        last.post("/v1/dispensings/return", json!({ "dispensing": done["id"], "code": codes[0] })).await;
+        for (buyer, seller, order) in [(last, middle, "PO-10"), (middle, first, "W1")] {
+            let tablets = |count| ("/v1/stock/return".to_owned(), with(loose(count), "order", Value::Null));
+            let mut steps =
+                [tablets(2), tablets(4), (format!("/v1/packs/return?consignee={}", seller.member), json!([codes[0]]))];
+            steps.rotate_right(is_pack_first.into());
+            for (path, body) in steps {
+                buyer.post(&path, body).await;
+            }
+            assert_eq!(incoming(seller).await, json!([["A1", 0, 1]]), "{order}");
+            seller.post(TAKE_BACK, with(loose(6), "order", order)).await;
+            assert_eq!(incoming(seller).await, json!([]), "{order}");
+            let lines = &seller.get(&format!("/v1/purchase-orders/{order}")).await["lines"];
+            assert_eq!(fields(lines, &["received", "returned", "in_transit"]), json!([[1, 1, 0]]), "{order}");
+        }
+        assert_eq!([first.amounts().await, middle.amounts().await], ["0 30 5 0 25 6", "0 12 6 0 0 10"]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_arrived_at_once_stays_a_return_whatever_happens_next() {
+    let onward = format!("return?consignee={WHOLESALER}");
+    for (action, revenue) in [("dispense-partly", " 15"), ("quarantine", " 10")] {
+        for next in [&onward, "stolen"] {
+            let node = region().await;
+            let ([_, middle, last], codes) = sell_twice(&node).await;
+            let amount = (action != "quarantine").then_some(5);
+            last.post(&format!("/v1/packs/{action}"), json!([{ "code": codes[0], "amount": amount }])).await;
+            last.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[0]])).await;
+            middle.post(&format!("/v1/packs/{next}"), json!([codes[0]])).await;
+            let amounts = middle.amounts().await;
+            assert!(amounts.starts_with("0 12 ") && amounts.ends_with(revenue), "{action} {next}: {amounts}");
+            assert_eq!(middle.balanced_units(&gtin(1)).await, 0);
+        }
+    }
+}
