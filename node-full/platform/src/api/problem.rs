@@ -166,6 +166,9 @@ impl Problem {
                 *text = phrase(key, &values, language);
             }
         }
+        if self.known() == Some(Code::RequestParameter) && self.extra.contains_key("is_confirmable") {
+            message.title = phrase("label.needs-confirmation", &[], language);
+        }
         let mut members = self.extra.clone();
         let texts = [("title", message.title), ("detail", message.detail), ("next", message.next)];
         members.insert("type".into(), self.code().into());
