@@ -232,6 +232,11 @@ impl PatientRecordStore {
         })
     }
 
+    /// Returns true if a dispensing is linked to this patient.
+    pub fn is_linked_to(&self, key: &DispensingKey, patient: ResourceId) -> Result<bool> {
+        self.snapshot(|storage| Ok(storage.read_link(key)?.is_some_and(|link| link.record.patient() == patient)))
+    }
+
     /// Returns the type of a dispensing's record.
     pub fn record_type(&self, record: ResourceId) -> Result<Option<FhirResourceType>> {
         self.snapshot(|storage| Ok(storage.metadata(record)?.map(|meta| meta.kind)))

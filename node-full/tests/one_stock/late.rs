@@ -72,7 +72,7 @@ async fn a_late_entry_is_checked_as_of_both_dates_and_never_matches() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn entering_an_undone_dispensing_again_keeps_the_counted_stock() {
-    for (counted, real) in [(5, 5), (7, 5), (8, 2), (3, 7)] {
+    for (counted, real) in [(5, 5), (7, 5), (8, 2), (3, 7), (4, 5), (2, 7)] {
         let node = TestNode::region(&unlimited()).await;
         let staff = Staff::of(&node, HOSPITAL);
         let product = gtin(1);

@@ -6,7 +6,7 @@ use super::{
     months::{end_month, wait},
     pack_code,
     prescriptions::{DISPENSE, with},
-    trace_code, units,
+    tablets, trace_code, units,
 };
 use crate::{jobs::unlimited, test_node::TestNode};
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
@@ -22,7 +22,7 @@ async fn status(staff: Staff<'_>, done: &Value) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pharmacist_corrects_the_patient_after_the_undo_period() {
-    for tablets in [10, 4] {
+    for count in [10, 4] {
         let node = TestNode::region(&unlimited()).await;
         let staff = Staff::of(&node, HOSPITAL);
         let product = gtin(1);
@@ -30,7 +30,7 @@ async fn a_pharmacist_corrects_the_patient_after_the_undo_period() {
         staff.buy(&product, 10, "10").await;
         staff.set("/v1/stock/prices", json!({ "product": product, "price": "20" })).await;
         wait(&node, 1);
-        let paper = async || json!({ "patient": staff.patient().await, "code": code, "quantity": units(tablets) });
+        let paper = async || json!({ "patient": staff.patient().await, "code": code, "quantity": units(count) });
         let again = as_of_now(&node, DISPENSE);
         let done = staff.post(DISPENSE, paper().await).await;
         let clean = staff.amounts().await;
@@ -145,7 +145,9 @@ async fn correct_after_count(staff: Staff<'_>, product: &str, [typed, real, lost
     }
     let before = staff.balanced_units(product).await;
     staff.post(CORRECT, json!({ "dispensing": done["id"], "code": code })).await;
-    assert_eq!(staff.post(&again, paper(real).await).await["warnings"], json!(["late-entry"]), "{case}");
+    let right = paper(real).await;
+    assert_eq!(staff.post(&again, right.clone()).await["warnings"], json!(["late-entry"]), "{case}");
+    assert_eq!(staff.refusal(&again, right).await, "request.parameter", "{case}");
 
     // A second patient may have got the difference, so only a recount can tell that it was lost.
     let unsure = if step == "destroyed" { 0 } else { (typed - real).min(lost).max(0) };
@@ -189,5 +191,34 @@ async fn correcting_the_patient_of_a_whole_box_keeps_the_count_of_its_batch() {
             done = staff.post(&again, paper().await).await;
             assert_eq!(staff.amounts().await, counted, "{found}");
         }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_count_under_a_linked_code_has_seen_the_mistake() {
+    let (other, code) = trace_code(1, 1);
+    let counted = json!({ "product": other, "lot": "A1", "quantity": units(10) });
+    for (goods, real) in [json!({ "code": code, "lot": "A1" }), counted].iter().flat_map(|it| [(it, 0), (it, 4)]) {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        staff.buy(&gtin(1), 10, "10").await;
+        let expiry = medproof_tests::calendar::expiry_date();
+        let line = json!({ "code": trace_code(1, 2).1, "without_serials": true, "lot": "A1", "expiry": expiry, "quantity": 1, "medicine": tablets("Otherol") });
+        staff.receive(json!([line])).await;
+        staff.post("/v1/medicines/link", json!({ "product": gtin(1), "other": other, "is_same": true })).await;
+        let again = as_of_now(&node, DISPENSE);
+        let paper = with(goods.clone(), "patient", staff.patient().await);
+        let done = staff.post(DISPENSE, paper.clone()).await;
+        wait(&node, 1);
+        staff.post("/v1/stocktakes", json!({})).await;
+        let left = 110 - real;
+        let found = json!({ "product": gtin(1), "lot": "A1", "quantity": left / 10, "loose_units": left % 10 });
+        staff.post("/v1/stocktakes/1/count", json!({ "batches": [found] })).await;
+        staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+        staff.post(CORRECT, json!({ "dispensing": done["id"], "code": code })).await;
+        if real > 0 {
+            staff.post(&again, with(paper, "quantity", units(real))).await;
+        }
+        assert_eq!(staff.units(&gtin(1), "on_hand").await, left as i64, "{goods} {real}");
     }
 }

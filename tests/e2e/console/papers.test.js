@@ -222,6 +222,27 @@ test("a line is split, a box gets its batch, and an undone dispensing goes to an
   await row(page, /Splitol.*OTHER2/).waitFor();
 });
 
+test("an undone dispensing is entered again at its own ward", async (t) => {
+  const product = checked("0690123400038");
+  await hospital.receive({
+    code: gs1(product, "N1"),
+    quantity: 9,
+    medicine: { name_en: "Wardol", pack_size: "1 bag" },
+  });
+  await call("/v1/wards", { name: "North" });
+  await call("/v1/stock/move", { to: "North", lines: [{ product, lot: "N1", quantity: 4 }] });
+  const patient = await hospital.patient("Repeated");
+  const { id } = await call("/v1/dispensings", { patient, product, lot: "N1", location: "North" });
+  await call("/v1/dispensings/undo", { dispensing: id });
+  const page = await open(t, `/patients/${patient}`);
+  await click(page, "Enter again");
+  await fill(page, { "Reason for the late entry": "Wrong quantity", Quantity: "2" });
+  await click(page, "Save");
+  await click(page, "OK");
+  await goTo(page, `/stock/card?product=${product}`);
+  await row(page, /North.*2 bags.*Wrong quantity/).waitFor();
+});
+
 test("a write-off is reversed from the stock card", async (t) => {
   const gtin = checked("0690123400037");
   await hospital.receive({ code: gs1(gtin, "W1"), quantity: 9, medicine: { name_en: "Brokol", pack_size: "1 bag" } });

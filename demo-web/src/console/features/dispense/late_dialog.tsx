@@ -3,6 +3,8 @@ import { App, Checkbox, Flex, Form, Input, Radio, Select } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, Refusal } from "../../api/client.js";
+import { useWards } from "../../api/queries.js";
+import { ErrorAlert } from "../../components/error_alert.js";
 import { MedicineSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { LATE, LateFields, lateQuery, type LateValues } from "../../components/late_fields.js";
@@ -14,6 +16,7 @@ import { loadPatient, patientName } from "../patients/api.js";
 import { dosageOf, usePrescriptions } from "../prescriptions/api.js";
 import { LocationField } from "../stock/location_field.js";
 import { medicineQuery } from "../stock/queries.js";
+import { type Dispensing, listDispensings, type Source } from "./api.js";
 import { QuantityField, toQuantity } from "./quantity_field.js";
 import { warningsOf } from "./wording.js";
 
@@ -33,6 +36,24 @@ interface LateDialogProps {
   /** The values of the undone dispensing that this one replaces. */
   earlier?: Values;
   onClose: () => void;
+}
+
+/** Enters an undone dispensing again. Its record lacks the location, which matters only for counted stock. */
+export function RepeatDialog({
+  source,
+  recordId,
+  earlier,
+  ...props
+}: LateDialogProps & { source: Source; recordId: string | undefined }): ReactNode {
+  const wards = useWards();
+  const isWanted = ({ record }: Dispensing): boolean => record === recordId;
+  const listed = useQuery({
+    queryKey: ["undone-dispensing", recordId],
+    queryFn: () => ("code" in source ? [] : listDispensings(source, isWanted)),
+  });
+  if (!wards.data || !listed.data) return <ErrorAlert error={wards.error ?? listed.error} />;
+  const ward = wards.data.find(({ site }) => site === listed.data.find(isWanted)?.counted?.site);
+  return <LateDialog {...props} earlier={{ ...earlier, location: String(ward?.site ?? "") }} />;
 }
 
 /** Enters a past dispensing from paper. Its result is a notice, never a success. */

@@ -17,7 +17,7 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import type { Source } from "../dispense/api.js";
-import { LateDialog } from "../dispense/late_dialog.js";
+import { RepeatDialog } from "../dispense/late_dialog.js";
 import { REVERSAL_MESSAGES } from "../dispense/messages.js";
 import { type Reversal, ReversalDialog, useReversals } from "../dispense/reversal_dialog.js";
 import { CorrectBatchDialog } from "../items/correct_batch_dialog.js";
@@ -212,7 +212,9 @@ function MistakeActions({ record, onUndo }: { record: PatientRecord; onUndo: () 
           <PatientSearch onSelect={setPatient} />
         </Modal>
       ) : (
-        patient && <LateDialog patient={patient} earlier={earlier} onClose={close} />
+        patient && (
+          <RepeatDialog patient={patient} source={source} recordId={record.id} earlier={earlier} onClose={close} />
+        )
       )}
     </>
   );

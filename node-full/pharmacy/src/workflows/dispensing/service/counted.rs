@@ -117,11 +117,11 @@ pub(super) fn book(
         let view = node.view();
         let contents = own::batch_contents(&view, &LedgerIndex::new(&view), &batch.key(member))?;
         let units = demand.amount.units(contents)?.unsigned_abs();
+        handout.require_new_paper(batch, units, counted_box)?;
         handout.link(
             &link_key(node, member, &call.id, batch),
             &Goods { product: &batch.product, lot: Some(batch.lot.clone()), contents, units, counted_box },
-        )?;
-        handout.require_new_paper(batch, units, counted_box)
+        )
     };
     let dispensing = journal::dispense(node, booking(call), demand, link)?;
     if let Some(pack) = counted_box {

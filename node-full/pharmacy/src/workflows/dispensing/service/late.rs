@@ -53,6 +53,7 @@ use medproof_platform::{
     api::{invalid, problem::Problem, warning::Warning},
     history,
 };
+use medproof_records::DispensingKey;
 use medproof_rules::{
     RefusedObjectKind, Rule,
     body::{Act, Capacity, DestroyReason, EventBody, ItemsAtSite, PartialWriteOff, SiteId, number},
@@ -107,7 +108,6 @@ impl Handout<'_> {
         let Some(late) = self.late else { return Ok(()) };
         let member = self.call.caller.member;
         let view = self.node.view();
-        let own = counted::link_key(self.node, member, &self.call.id, batch);
         let of_box = pack.map(|pack| returned_boxes::dispensings(&view, &(member, pack.clone()))).transpose()?;
         for key in BATCH_ENTRIES.under(&view, &batch.key(member)).descending().keys() {
             let entry = journal::entry(&view, member, key?.3)?;
@@ -118,7 +118,31 @@ impl Handout<'_> {
                 && Moment::time_of(&view, member, &entry)? == late.time_ms
                 && let Some(earlier) = Dispensing::of_entry(&view, member, &entry)?.filter(|it| !it.is_mistake)
                 && of_box.as_ref().is_none_or(|all| all.iter().any(|it| it.id == earlier.id))
-                && self.records.is_same_patient(&own, &earlier.link_key(&LedgerIndex::new(&view))?)?
+                && self.records.is_linked_to(&earlier.link_key(&LedgerIndex::new(&view))?, self.patient)?
+            {
+                return Err(invalid::value("happened_at", &late.time, "invalid.late-twice"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Like [`Self::require_new_paper`], for a stated number of units from a pack that is on the ledger.
+    pub(super) fn require_new_portion(&self, pack: &PackId) -> Result<(), Problem> {
+        let Some(late) = self.late else { return Ok(()) };
+        let member = self.call.caller.member;
+        let view = self.node.view();
+        let index = LedgerIndex::new(&view);
+        let Some((amount, _)) = self.amount_from_pack(&index, pack)?.zip(index.lot_of(pack)?) else { return Ok(()) };
+        let mut earlier = Vec::new();
+        for it in HistoryReader::new(&index).read(pack)?.dispensings.iter().filter(|it| it.outstanding() > 0) {
+            earlier.push((it.id, it.amount, DispensingKey::new(member, &it.id, &index.paths().pack(pack))));
+        }
+        for it in returned_boxes::dispensings(&view, &(member, pack.clone()))? {
+            earlier.push((Digest(it.id), it.amount, it.link_key(&index)?));
+        }
+        for (id, _, link) in earlier.iter().filter(|it| it.0 != self.call.id && it.1 == amount.get()) {
+            if LATE_REQUESTS.get(&view, &(member, *id))?.is_some_and(|it| it.time_ms == late.time_ms)
+                && self.records.is_linked_to(link, self.patient)?
             {
                 return Err(invalid::value("happened_at", &late.time, "invalid.late-twice"));
             }

@@ -215,6 +215,7 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
         return Ok(done);
     }
     let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
+    handout.require_new_portion(&pack)?;
     if let Some(done) = late_pack::dispense(handout, &pack).await? {
         return Ok(done);
     }

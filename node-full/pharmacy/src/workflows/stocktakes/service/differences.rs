@@ -233,6 +233,9 @@ fn counts(
             let codes = links::products(index, id.member, &names::product(&entry.product)?)?;
             reopen_surpluses(&mut counts, (&entry, &codes), Moment::of_entry(&node.view(), id.member, entry.number)?)?;
         }
+        if Some(entry.site) == site {
+            reopen_linked(&mut counts, &LedgerIndex::new(&node.view()), id.member, &entry)?;
+        }
         if Some(entry.site) == site
             && let Some((count, contents, open)) =
                 counts.get_mut(&(names::product(&entry.product)?, names::lot(&entry.lot)?))
@@ -260,11 +263,32 @@ fn counts(
     }
     for ((product, lot), (count, ..)) in &mut counts {
         let Some((found, site)) = count.found.zip(journal_site(node, ward)) else { continue };
-        let line = ((id.member, product.clone(), lot.clone()), site);
-        let restored = restored_units(&node.view(), &line, (count.journal_position, count.time_ms))?;
-        count.booked += restored.min(found.saturating_sub(count.booked));
+        for code in links::products(index, id.member, product)? {
+            let line = ((id.member, code, lot.clone()), site);
+            let restored = restored_units(&node.view(), &line, (count.journal_position, count.time_ms))?;
+            count.booked += restored.min(found.saturating_sub(count.booked));
+        }
     }
     Ok(counts)
+}
+
+/// Asks again for each count whose difference `entry` may have corrected under a linked code.
+fn reopen_linked(
+    counts: &mut Counts,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    entry: &JournalEntry,
+) -> Result<(), Problem> {
+    if Correction::of_entry(index.view(), member, entry.number)?.is_none_or(|it| it.change == 0) {
+        return Ok(());
+    }
+    let product = names::product(&entry.product)?;
+    for code in links::products(index, member, &product)?.into_iter().filter(|it| *it != product) {
+        if let Some((count, ..)) = counts.get_mut(&(code, names::lot(&entry.lot)?)) {
+            count.found = count.found.filter(|found| *found == count.booked || entry.number <= count.journal_position);
+        }
+    }
+    Ok(())
 }
 
 /// Asks again for each count whose surplus may be the goods of a late receipt of another batch.

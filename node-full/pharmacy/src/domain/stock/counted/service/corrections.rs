@@ -108,13 +108,16 @@ impl Unexplained {
     /// Applies the correction of an entry from before the count, and returns the difference that it takes back.
     /// The journal had `position` entries at the count. A late entry after those has changed only the difference.
     pub(crate) fn explain(&mut self, correction: Correction, position: u64) -> i64 {
-        let amended = if correction.is_amendment || correction.original > position { correction.change } else { 0 };
+        let is_amendment = correction.is_amendment || correction.original > position;
+        // Entering a cancelled entry again must not use up an unrelated difference.
+        let repeated = correction.change.clamp(-self.cancelled.max(0), -self.cancelled.min(0));
+        let amended = if is_amendment { correction.change - repeated } else { 0 };
         self.difference -= amended;
         self.cancelled += correction.change - amended;
         let settled = self.cancelled.clamp(self.difference.min(0), self.difference.max(0));
         self.difference -= settled;
         self.cancelled -= settled;
-        self.needs_recount |= correction.change != amended && (self.difference, self.cancelled) != (0, 0);
+        self.needs_recount |= !is_amendment && correction.change != 0 && (self.difference, self.cancelled) != (0, 0);
         amended + settled
     }
 
@@ -153,7 +156,8 @@ impl JournalWriter<'_> {
         book: impl FnOnce(&mut Self) -> Result<(), Problem>,
     ) -> Result<i64, Problem> {
         let first = self.last_number() + 1;
-        let explained = self.take_differences(batch, site, &mut correction)?;
+        let counted = self.counted_under((batch, site), correction.original, correction.change)?;
+        let explained = self.take_differences(&counted, site, &mut correction)?;
         let details = EntryDetails { reason: Some(COUNT_EXPLAINED.to_owned()), ..EntryDetails::default() };
         // Additions go first, because a balance is never negative.
         if explained < 0 {
@@ -168,6 +172,30 @@ impl JournalWriter<'_> {
             CORRECTIONS.insert(self.tx, &(self.booking.member, number), &Correction { change, ..correction })?;
         }
         Ok(correction.change)
+    }
+
+    /// Returns the batch under the code whose count has seen that the entry `original` needs a `change`. Boxes of linked
+    /// codes share a shelf, so staff may have counted them under either.
+    pub(super) fn counted_under(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        original: u64,
+        change: i64,
+    ) -> Result<Batch, Problem> {
+        let has_seen = |batch: &Batch| -> Result<bool, Problem> {
+            let Some(key) = self.count_after(batch, site, original)? else { return Ok(false) };
+            let (count, ..) = COUNTS.require(self.tx, &key)?;
+            Ok((count.difference - count.cancelled).signum() == change.signum())
+        };
+        if change != 0 && !has_seen(batch)? {
+            let size = self.stock(batch, site)?.contents.size();
+            for other in self.counted_batches(&batch.product)?.into_iter().filter(|it| it.lot.is_same(&batch.lot)) {
+                if has_seen(&other)? && self.stock(&other, site)?.contents.size() == size {
+                    return Ok(other);
+                }
+            }
+        }
+        Ok(batch.clone())
     }
 
     /// Finds the first approved count that saw the entry `number`.

@@ -19,7 +19,7 @@ use medproof_basics::{
     db::{Readable, Table},
     struct_codec,
 };
-use medproof_core::identity::{MemberId, PackId};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::{Rule, body::SiteId};
@@ -133,17 +133,21 @@ fn explain_box(journal: &mut JournalWriter<'_>, pack: &(MemberId, PackId), numbe
     let site = SiteId(entry.site);
     let original = Correction::root(journal.tx, member, number)?;
     let key = (batch.key(member), site, original);
+    let earlier = EXPLAINED_BOXES.get(journal.tx, pack)?.filter(|(_, lot, _)| lot.is_same(&batch.lot));
+    let batch = match &earlier {
+        Some((product, lot, _)) => Batch::find(&journal.index, product, lot)?,
+        None => journal.counted_under((&batch, site), original, 1)?,
+    };
     let Some(count) = journal.count_after(&batch, site, original)? else {
         let units = CountMark { dispensings: 1, time_ms: journal.now.0, baseline: 0 }.refill(&journal.index, pack)?;
         let undone_ms = RESTORED_BOXES.get(journal.tx, &key)?.map_or(journal.now.0, |it| it.0);
         return Ok(RESTORED_BOXES.set(journal.tx, &key, (units > 0).then_some(&(undone_ms, units.unsigned_abs())))?);
     };
     // The count has seen the undo, or has counted the box by itself.
-    let earlier = EXPLAINED_BOXES.get(journal.tx, pack)?;
     if earlier.is_none() && (RESTORED_BOXES.contains(journal.tx, &key)? || PACK_COUNTS.contains(journal.tx, pack)?) {
         return Ok(());
     }
-    let earlier = earlier.unwrap_or(0);
+    let earlier = earlier.map_or(0, |(.., units)| units);
     let mark = CountMark { dispensings: 1, time_ms: journal.time_of_count(&count)?, baseline: 0 };
     let units = mark.refill(&journal.index, pack)?;
     let surplus = (journal.difference_of((&batch, site), &count)? + earlier).max(0);
@@ -155,7 +159,7 @@ fn explain_box(journal: &mut JournalWriter<'_>, pack: &(MemberId, PackId), numbe
     if change == 0 {
         return Ok(());
     }
-    EXPLAINED_BOXES.insert(journal.tx, pack, &explained)?;
+    EXPLAINED_BOXES.insert(journal.tx, pack, &(batch.product.clone(), batch.lot.clone(), explained))?;
     journal.correct((&batch, site), Correction { original, change, is_amendment: true }, |_| Ok(())).map(drop)
 }
 
@@ -220,6 +224,6 @@ struct_codec!(Surplus { line, units, explained, mark, size });
 
 const SURPLUSES: Table<(MemberId, PackId), Surplus> = Table::new("pack-count-surplus");
 /// The part of a batch's surplus that each undone box has taken back.
-const EXPLAINED_BOXES: Table<(MemberId, PackId), i64> = Table::new("stock-explained-box");
+const EXPLAINED_BOXES: Table<(MemberId, PackId), (ProductCode, Lot, i64)> = Table::new("stock-explained-box");
 /// The time of the undo and the units that no count has explained, by the entry that took the box from its line.
 const RESTORED_BOXES: Table<(BatchKey, SiteId, u64), (u64, u64)> = Table::new("stock-restored-box");
