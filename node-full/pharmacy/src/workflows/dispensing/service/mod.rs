@@ -15,6 +15,7 @@ pub mod counted_box;
 pub mod counted_correction;
 mod departed_pack;
 mod late;
+mod late_off_ledger;
 pub mod late_pack;
 pub mod lost;
 mod record;
@@ -188,7 +189,7 @@ pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
         None => hand_out(submitter, &handout, params).await?,
     };
     // If this fails, the warning stays and staff write the units off.
-    if late::write_off_rest(&handout).await.unwrap_or(false) {
+    if late_off_ledger::write_off_rest(&handout).await.unwrap_or(false) {
         done.warnings.retain(|it| *it != Warning::WriteOffNeeded);
     }
     done.warnings.extend(warnings.into_iter().chain(handover::outage_warning(node)));
@@ -219,7 +220,7 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
     if let Some(done) = late_pack::dispense(handout, &pack).await? {
         return Ok(done);
     }
-    if let Some(done) = late::dispense_off_ledger(handout, &pack)? {
+    if let Some(done) = late_off_ledger::dispense(handout, &pack)? {
         return Ok(done);
     }
     if let Some(done) = returned_box::dispense(handout, &pack).await? {

@@ -15,6 +15,7 @@ pub mod invoices;
 pub mod movement;
 mod movement_reader;
 mod open;
+mod opened_returns;
 mod product;
 pub mod receipts;
 pub(crate) mod sale;

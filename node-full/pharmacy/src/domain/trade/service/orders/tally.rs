@@ -8,15 +8,15 @@ use super::{
     document::text_field,
     index::{Orders, RETURNS},
     movement_reader::{LoggedEvent, MovementReader},
+    opened_returns::{self, OpenedReturn},
     product_key,
-    statement::{BatchFlow, Statement},
+    statement::Statement,
     store,
     store::Booking,
 };
-use crate::domain::{pack_history::HistoryReader, trade::types::orders::OrderNote};
+use crate::domain::trade::types::orders::OrderNote;
 use medproof_basics::{clock, db::Readable};
 use medproof_core::{
-    coverage::is_same_lot,
     hash::Digest,
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     log::LeafIndex,
@@ -65,16 +65,6 @@ pub(super) struct Progress {
     returned_by_count: u64,
 }
 
-/// A batch whose counted returns include an opened pack.
-pub(super) struct OpenedReturn<'a> {
-    pub(super) product: ProductCode,
-    pub(super) lot: &'a str,
-    /// The units on their way back beyond whole packs. Negative if the seller has taken back too many.
-    pub(super) loose: i64,
-    /// Whether the parties' packs do not show these units, because both have already counted an opened one.
-    pub(super) is_extra: bool,
-}
-
 impl Tally {
     /// Counts the goods as they are now.
     pub(super) fn of(orders: &Orders, order: &Order) -> Result<Self, Problem> {
@@ -112,24 +102,9 @@ impl Tally {
         recorded.filter_map(parse)
     }
 
-    /// Compares the parties' returns in units.
+    /// Lists the batches whose counted returns include an opened pack.
     pub(super) fn opened_returns(&self) -> Result<Vec<OpenedReturn<'_>>, Problem> {
-        let mut found = Vec::new();
-        for sent in &self.buyer.batches {
-            let product = self.buyer.as_ordered(&sent.product)?;
-            let taken = self.seller.batches.iter().find(|it| {
-                is_same_lot(&it.lot, &sent.lot) && self.seller.as_ordered(&it.product).is_ok_and(|it| it == product)
-            });
-            let packs = sent.sent.checked_sub(taken.map_or(0, |it| it.received));
-            // The units of a scanned box that went back are in no statement.
-            let has_boxes = self.removed.iter().any(|(pack, is_return)| *is_return && pack.product == product);
-            let opened = sent.opened.or(taken.and_then(|it| it.opened).filter(|_| !has_boxes));
-            let Some((packs, (_, size))) = packs.zip(opened) else { continue };
-            let units = taken.map_or(0, BatchFlow::lacking_units) - sent.lacking_units();
-            let loose = if units < 0 && packs > 0 { units + i64::from(size) } else { units };
-            found.push(OpenedReturn { product, lot: &sent.lot, loose, is_extra: units > 0 });
-        }
-        Ok(found)
+        opened_returns::compare(&self.seller, &self.buyer, &self.removed)
     }
 
     /// Lists the packs from which patients have had something, each with its batch.
@@ -227,29 +202,14 @@ impl Tally {
         for batch in &self.buyer.batches {
             let progress = counts.get_mut(&key_of(&self.buyer.as_ordered(&batch.product)?)?);
             if let Some(it) = progress.filter(|it| it.returned_by_count > 0) {
-                let twice = self.packs_counted_twice(index, batch)?.min(it.returned_by_count);
+                let twice =
+                    opened_returns::packs_counted_twice(index, &self.returned, batch)?.min(it.returned_by_count);
                 it.returned = it.returned.saturating_sub(twice);
                 it.returned_by_count -= twice;
             }
         }
         counts.values_mut().for_each(|it| it.received = it.received.saturating_sub(it.returned_by_count));
         Ok(counts)
-    }
-
-    /// Counts the packs of a batch's counted returns whose units only fill up opened packs that went back on the ledger.
-    fn packs_counted_twice(&self, index: &LedgerIndex<'_>, batch: &BatchFlow) -> Result<u64, Problem> {
-        let mut reader = HistoryReader::new(index);
-        let mut room = 0;
-        let mut size = batch.opened.map_or(1, |(_, size)| size.max(1).into());
-        for pack in self.returned.iter().filter(|it| names::product_text(&it.product) == batch.product) {
-            if index.lot_of(pack)?.is_some_and(|it| is_same_lot(it.lot.as_str(), &batch.lot)) {
-                let history = reader.read(pack)?;
-                let given = history.dispensings.iter().map(|it| u64::from(it.amount)).sum::<u64>();
-                room += given.min(history.full.saturating_sub(history.leaf.quantity_left).into());
-                size = u64::from(history.full).max(size);
-            }
-        }
-        Ok((room.saturating_add_signed(batch.lacking_units()) / size).min(batch.sent.into()))
     }
 
     /// Counts the goods that no shipment on the ledger covers.
