@@ -92,6 +92,8 @@ async fn the_patient_is_corrected_after_the_rest_of_the_pack_has_gone() {
         assert_eq!(listed["dispensings"][0]["record"], right["record"]);
         staff.refusal(&again, paper().await).await;
         assert_eq!((staff.amounts().await, staff.affected(&product, "A1").await), (clean, [1, 0]), "{removal}");
+        staff.post(CORRECT, json!({ "dispensing": right["id"], "code": code })).await;
+        staff.post(&again, with(paper().await, "quantity", units(8))).await;
         assert_eq!(staff.balanced_units(&product).await, 90);
     }
 }

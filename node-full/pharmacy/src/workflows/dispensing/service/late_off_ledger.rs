@@ -43,7 +43,11 @@ use tokio::task::block_in_place;
 /// Books the late entry of a pack that the ledger would refuse, or whose units a stocktake or an undo has written off
 /// since. Returns `None` for any other request.
 pub(super) fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
-    handout.late.map_or(Ok(None), |late| block_in_place(|| book(handout, pack, late)))
+    match handout.late {
+        // The first attempt may have used up a refill on the ledger.
+        Some(late) if handout.call.sent_before(handout.node)?.is_none() => block_in_place(|| book(handout, pack, late)),
+        _ => Ok(None),
+    }
 }
 
 fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option<DispensingRecord>, Problem> {
@@ -54,7 +58,8 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
     let Some(booked) = book.pack(pack)? else { return Ok(None) };
     let undone = undone_off_ledger(book.rows(), pack)?;
     let written_off = book.unexplained_units(pack, late.time_ms)?;
-    let has_rest = matches!(booked.left_by, None | Some(Flow::WrittenOff));
+    let has_rest = matches!(booked.left_by, None | Some(Flow::WrittenOff))
+        || (undone > 0 && booked.left_by == Some(Flow::Returned));
     if !has_rest && undone == 0 && written_off.all == 0 {
         return Ok(None);
     }

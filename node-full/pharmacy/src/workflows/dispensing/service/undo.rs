@@ -117,8 +117,10 @@ pub(super) async fn reverse(
     if has_departed && is_correction {
         block_in_place(|| departed_pack::undo(submitter.node, &call, &reversal.pack, dispensing))?;
     } else {
-        let sent = reversal.send(submitter, call).await;
-        sent.map_err(|problem| if has_departed { problem.because("invalid.undo-departed") } else { problem })?;
+        reversal
+            .send(submitter, call)
+            .await
+            .map_err(|problem| advise_correction(problem, has_departed, is_correction))?;
         block_in_place(|| sync::explain_surplus(submitter.node, member, &call.id, &reversal.pack))?;
         late_pack::restore_missing(submitter, member, &reversal.pack).await?;
         holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
@@ -245,13 +247,8 @@ impl ReversalRequest {
         let version = ledger.rules_version(&view)?;
         let last_day = dispensing.head.day.0.saturating_add(ledger.parameters(&view)?.undo_days.into());
         let is_late = day_of(node.clock().now()).0 > last_day;
-        if is_late && version < 5 {
-            return Err(Problem::new(Rule::UndoDays).because("invalid.undo-late-rules"));
-        }
-        if is_late && !self.is_correction {
-            return Err(Problem::new(Rule::UndoDays).because("invalid.undo-late"));
-        }
-        if !is_late && history.is_undo_exact(dispensing, Some(amount)) {
+        let is_late_correction = is_late && self.is_correction && version >= 5;
+        if !is_late_correction && history.is_undo_exact(dispensing, Some(amount)) {
             return Ok(Act::Undo(Undo {
                 undone: dispensing.head.kind,
                 site: self.site,
@@ -264,6 +261,9 @@ impl ReversalRequest {
         if dispensing.site != Some(self.site) {
             return Err(Problem::new(Rule::UndoPlace));
         }
+        if is_late && !is_late_correction {
+            return Err(Problem::new(Rule::UndoDays));
+        }
         // The pack comes back with its old size, and converting it again adds the difference.
         let on_ledger = u16::try_from(i32::from(amount.get()) - dispensing.correction).ok().and_then(NonZeroU16::new);
         let amount = on_ledger.ok_or_else(|| Problem::new(Rule::QuantityShort))?;
@@ -275,6 +275,16 @@ impl ReversalRequest {
             amount,
             items: items(Capacity::Holder)?,
         }))
+    }
+}
+
+/// Tells how a refused undo can still be corrected.
+fn advise_correction(problem: Problem, has_departed: bool, is_correction: bool) -> Problem {
+    match problem.known() {
+        Some(Code::Rule(_)) if has_departed => problem.because("invalid.undo-departed"),
+        Some(Code::Rule(Rule::UndoDays)) if is_correction => problem.because("invalid.undo-late-rules"),
+        Some(Code::Rule(Rule::UndoDays)) => problem.because("invalid.undo-late"),
+        _ => problem,
     }
 }
 
