@@ -125,8 +125,11 @@ async fn outside_returns_and_stock_without_serials_are_counted() {
     bulk::write_off(services, booking, "Recalled", &line(20)).unwrap();
     bulk::return_to_supplier(services, booking, &delivery, None, &line(500)).unwrap();
     let own = holders(&chain, HOSPITAL, OUTSIDE, "&lot=B1").await.remove(0);
-    assert_eq!(figures(&own["packs"]), json!({ "quarantined": 2, "returned": 1 }));
-    assert_eq!(figures(&own["without_serials"]), json!({ "on_hand": 80, "destroyed": 20, "returned": 500 }));
+    assert_eq!(figures(&own["packs"]), json!({ "quarantined": 2, "returned": 1, "returned_outside": 1 }));
+    assert_eq!(
+        figures(&own["without_serials"]),
+        json!({ "on_hand": 80, "destroyed": 20, "returned": 500, "returned_outside": 500 })
+    );
     assert!(holders(&chain, AUTHORITY, OUTSIDE, "&lot=B1").await[0]["without_serials"].is_null());
 }
 
