@@ -84,10 +84,15 @@ fn read_folder(folder: &Path) -> Vec<(PathBuf, fs::Permissions, Option<Vec<u8>>)
 
 /// Sends a request, and returns a copy of the data folder from each of its writes.
 async fn crash_images(node: &TestNode, path: &str, body: Value) -> Vec<TempDir> {
+    crash_images_of(node, post(node, ME, path, body)).await
+}
+
+/// Like [`crash_images`], for any request.
+pub(crate) async fn crash_images_of(node: &TestNode, request: impl Future) -> Vec<TempDir> {
     let barrier =
         Arc::new(CrashImages { folder: node.node.folder().path().into(), images: Mutex::new(Some(Vec::new())) });
     node.node.ledger().store().set_barrier(barrier.clone());
-    post(node, ME, path, body).await;
+    request.await;
     barrier.images.lock().unwrap().take().unwrap()
 }
 

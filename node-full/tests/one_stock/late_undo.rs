@@ -8,9 +8,14 @@ use super::{
     prescriptions::{DISPENSE, with},
     tablets, trace_code, units,
 };
-use crate::{jobs::unlimited, test_node::TestNode};
+use crate::{
+    jobs::{crash_images_of, unlimited},
+    supply_chain::eventually,
+    test_node::TestNode,
+};
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::identity::MemberId;
+use medproof_server::dispensing::service::{counted, sync};
 use serde_json::{Value, json};
 
 const UNDO: &str = "/v1/dispensings/undo";
@@ -200,7 +205,8 @@ async fn correcting_the_patient_of_a_whole_box_keeps_the_count_of_its_batch() {
 async fn a_count_under_a_linked_code_has_seen_the_mistake() {
     let (other, code) = trace_code(1, 1);
     let counted = json!({ "product": other, "lot": "A1", "quantity": units(10) });
-    for (goods, real) in [json!({ "code": code, "lot": "A1" }), counted].iter().flat_map(|it| [(it, 0), (it, 4)]) {
+    let goods = [json!({ "code": code, "lot": "A1" }), counted];
+    for (goods, real, is_open) in goods.iter().flat_map(|it| [(it, 0, false), (it, 4, false), (it, 0, true)]) {
         let node = TestNode::region(&unlimited()).await;
         let staff = Staff::of(&node, HOSPITAL);
         staff.buy(&gtin(1), 10, "10").await;
@@ -216,11 +222,79 @@ async fn a_count_under_a_linked_code_has_seen_the_mistake() {
         let left = 110 - real;
         let found = json!({ "product": gtin(1), "lot": "A1", "quantity": left / 10, "loose_units": left % 10 });
         staff.post("/v1/stocktakes/1/count", json!({ "batches": [found] })).await;
-        staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+        let (approve, reason) = ("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" }));
+        if !is_open {
+            staff.post(approve, reason.clone()).await;
+        }
         staff.post(CORRECT, json!({ "dispensing": done["id"], "code": code })).await;
+        if is_open {
+            // The node may ask for a recount, but must not book the surplus.
+            staff.send(approve, &reason).await;
+        }
         if real > 0 {
             staff.post(&again, with(paper, "quantity", units(real))).await;
         }
-        assert_eq!(staff.units(&gtin(1), "on_hand").await, left as i64, "{goods} {real}");
+        assert_eq!(staff.units(&gtin(1), "on_hand").await, left as i64, "{goods} {real} {is_open}");
+    }
+}
+
+/// Sends a request, and restarts a copy of the node from each of its writes. There the request must be done or not done,
+/// and done once after it is sent again.
+async fn send_with_crashes(node: &TestNode, path: &str, key: &str, body: &Value) {
+    let send = async |node: &TestNode| {
+        let token = Staff::of(node, HOSPITAL).token();
+        let headers = [("authorization", token.as_str()), ("idempotency-key", key)];
+        let response = node.call_with("POST", path, &headers, &body.to_string()).await;
+        assert!(response.status.is_success(), "{key}: {}", response.text());
+    };
+    let state = async |node: &TestNode| {
+        node.app.services.resume_jobs().await;
+        sync::catch_up(&node.app).unwrap();
+        counted::catch_up(&node.app).unwrap();
+        let staff = Staff::of(node, HOSPITAL);
+        (staff.amounts().await, staff.affected(&gtin(1), "A1").await)
+    };
+    let before = state(node).await;
+    let images = crash_images_of(node, send(node)).await;
+    let after = state(node).await;
+    assert!(before != after && !images.is_empty(), "{key}");
+    for (number, image) in images.into_iter().enumerate() {
+        let mut copy = TestNode::opened(image, node.node.clock().clone(), &unlimited());
+        copy.start_consensus().await;
+        eventually(async || [&before, &after].contains(&&state(&copy).await)).await;
+        send(&copy).await;
+        assert_eq!(state(&copy).await, after, "{key}, after write {number}");
+        copy.stop_consensus().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_correction_is_done_or_not_done_after_a_crash() {
+    for (step, crashes_in_undo) in ["kept", "destroyed", "counted"].into_iter().flat_map(|it| [(it, true), (it, false)])
+    {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let code = pack_code(&gtin(1), "A1", "S1");
+        staff.buy(&gtin(1), 10, "10").await;
+        let paper = async || json!({ "patient": staff.patient().await, "code": code, "quantity": units(4) });
+        let again = as_of_now(&node, DISPENSE);
+        let done = staff.post(DISPENSE, paper().await).await;
+        wait(&node, 12 * 24);
+        if step == "destroyed" {
+            staff.post("/v1/packs/destroy?reason=2", json!([code])).await;
+        } else if step == "counted" {
+            let batch = json!({ "product": gtin(1), "lot": "A1", "quantity": 9 });
+            staff.post("/v1/stocktakes", json!({})).await;
+            let found = json!({ "batches": [batch], "opened": [{ "code": code, "left": 2 }] });
+            staff.post("/v1/stocktakes/1/count", found).await;
+            staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+        }
+        let named = json!({ "dispensing": done["id"], "code": code });
+        if crashes_in_undo {
+            send_with_crashes(&node, CORRECT, &format!("undo-{step}"), &named).await;
+        } else {
+            staff.post(CORRECT, named).await;
+            send_with_crashes(&node, &again, &format!("paper-{step}"), &paper().await).await;
+        }
     }
 }
