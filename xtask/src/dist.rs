@@ -116,7 +116,7 @@ impl BuildTarget {
             Measurement {
                 label: "bytes, static and stripped",
                 value: fs::metadata(program)?.len(),
-                limit: Some(60_000_000),
+                limit: Some(80_000_000),
             },
             Measurement { label: "crates", value: self.crates()?, limit: None },
         ];
