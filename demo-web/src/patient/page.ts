@@ -82,7 +82,7 @@ export class Page implements App {
 
   readonly watchKept: App["watchKept"] = once(async () => {
     // Loading the home screen's tile now lets it show without a connection later.
-    const [{ watch }] = await Promise.all([import("./watch.js"), import("./saved_tile.js")]);
+    const { watch } = await import("./saved_tile.js");
     watch(this);
   });
 

@@ -12,6 +12,9 @@ import { loadSaved, type Saved, watchSaved } from "./saved_list.js";
 import { recheckIfDue } from "./watch.js";
 import { keptWords } from "./words/kept/index.js";
 
+// A separate import could fail after the tile has loaded, and nothing would keep the tile current.
+export { watch } from "./watch.js";
+
 /** A tile, and the function that keeps it current until the signal aborts. */
 export interface SavedTile {
   content: HTMLElement;
