@@ -119,6 +119,23 @@ test(
   },
 );
 
+test("a recall that another check has revealed is still news for a kept pack", { timeout: 60_000 }, async () => {
+  const page = await here.open(["honest"]);
+  await keepAsGood(page, here.liar.outcomes.recalled.scan, 5);
+  let isReachable = false;
+  await page.context().route("**/v1/**", (route) => (isReachable ? route.continue() : route.abort()));
+  await reopen(page);
+  await page.locator("#saved-medicines").getByText("No recall when last checked").waitFor();
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill(`(01)${here.gtin()}(10)LOT-RECALLED`);
+  isReachable = true;
+  await page.locator('button[type="submit"]').click();
+  await page.getByText("Recalled.").first().waitFor();
+  await home(page);
+  await page.locator(".news", { hasText: "Recalled since you last looked" }).waitFor({ timeout: 20_000 });
+  await page.context().close();
+});
+
 /** Lets an origin do what a browser allows to pages that a person installed; the answer is a `day` that passes, and what a person can `allow`. */
 async function install(page) {
   const origin = new URL(page.url()).origin;

@@ -54,8 +54,11 @@ export function storedOf(assessor: Assessor, pack: Pack): Stored {
 
 /** Returns the record's facts unless they are damaged. One damaged record must not hide the others' warnings. */
 function readableFacts(assessor: Assessor, { scan, facts }: Pack): string | null {
+  if (facts === undefined) return null;
   try {
-    return facts === undefined ? null : assessor.assess({ scan, facts }).facts;
+    // The assessed facts include recalls from other checks, which the next check would then not report as news.
+    assessor.assess({ scan, facts });
+    return facts;
   } catch {
     return null;
   }
