@@ -15,18 +15,21 @@ use medproof_pharmacy::{
     domain::trade::service::orders::statement::StatementDelivery,
     domain::{
         medicines::service::goods_events::GoodsEvents,
-        restrictions::{enforcement, handed_over::HandedOver, notices, restricted::RestrictedLots, safety_list},
+        restrictions::{
+            arrivals::ReturnInspection, enforcement, handed_over::HandedOver, notices, restricted::RestrictedLots,
+            safety_list,
+        },
         stock::{
-            counted as bulk, has_had,
+            counted as bulk,
+            counted::service::disputed_batches::BatchComparison,
+            has_had,
             inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
         },
         suspects,
         trade::service::{orders::index::OrderIndex, parties::StepsByMember, returns::ReturnAlerts},
     },
     queries::{explorer::service::hashes, stock::unwitnessed},
-    workflows::{
-        dispensing::service::late_pack::MissingAgain, packs::service::returned::ReturnInspection, reports::forwarding,
-    },
+    workflows::{dispensing::service::late_pack::MissingAgain, reports::forwarding},
     workflows::{
         dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
         goods_in::service::execution::Receiving,
@@ -140,7 +143,7 @@ impl Services {
                 tokio::time::sleep(TICK).await;
             }
         };
-        tokio::join!(self.run_upkeep(), jobs, self.run_statements(), self.run_key_loading());
+        tokio::join!(self.run_upkeep(), jobs, self.run_statements(), self.run_inspections(), self.run_key_loading());
     }
 
     /// Tells the other party of each order about its counted goods.
@@ -154,6 +157,24 @@ impl Services {
     /// Records the statements that are due. Returns false if any failed.
     pub async fn send_statements(&self) -> bool {
         job::resume_all(self.node.db(), &StatementDelivery(self.submitter())).await
+    }
+
+    /// Blocks goods soon after their arrival has put them in doubt.
+    async fn run_inspections(&self) {
+        loop {
+            let is_done = self.inspect_arrivals().await;
+            tokio::time::sleep(if is_done { SHORT_TICK } else { TICK }).await;
+        }
+    }
+
+    async fn inspect_arrivals(&self) -> bool {
+        let returns = ReturnInspection(self.submitter());
+        tokio::join!(returns.resume(), self.compare_batches()) == (true, true)
+    }
+
+    /// Marks the goods that an order's parties have booked under different batches. Returns false after an error.
+    pub(crate) async fn compare_batches(&self) -> bool {
+        job::resume_all(self.node.db(), &BatchComparison(&self.node)).await
     }
 
     /// Takes up the member keys that are created while the node runs.
@@ -286,13 +307,10 @@ impl Services {
         let corrections = BatchCorrection::new(self.submitter(), &self.records);
         let reversals = medproof_pharmacy::workflows::corrections::scanned::LineReversal(self.submitter());
         let handed_over = HandedOver(self.submitter());
-        let returns = ReturnInspection(self.submitter());
         let missing = MissingAgain(self.submitter());
-        let batches = medproof_pharmacy::domain::stock::counted::service::disputed_batches::BatchComparison(&self.node);
         tokio::join!(
-            returns.resume(),
+            self.inspect_arrivals(),
             job::resume_all(db, &missing),
-            job::resume_all(db, &batches),
             job::resume_all(db, &handed_over),
             job::resume_all(db, &reversals),
             job::resume_all(db, &receiving),

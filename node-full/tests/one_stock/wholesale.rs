@@ -240,6 +240,8 @@ async fn a_faulty_return_that_a_document_receives_is_quarantined_too() {
         "epcList": [format!("https://id.gs1.org/01/{}/21/S0", gtin(1))],
     });
     seller.post("/epcis/events", event).await;
+    let onward = format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}");
+    assert_eq!(seller.refusal(&onward, json!([codes[0]])).await, "node.stock.held");
     node.app.services.resume_jobs().await;
     assert_eq!(on_hand_and_usable(seller).await, [60, 50]);
 }
@@ -361,8 +363,31 @@ async fn an_opened_pack_that_is_returned_for_a_fault_is_quarantined() {
         buyer.post("/v1/packs/receive", json!([codes[0]])).await;
         buyer.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 4 }])).await;
         buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}&reason={reason}"), json!([codes[0]])).await;
+        let paper = json!({ "patient": seller.patient().await, "code": codes[0], "amount": 1 });
+        if usable == 50 {
+            assert_eq!(seller.refusal("/v1/dispensings", paper).await, "node.stock.held");
+        }
         node.app.services.resume_jobs().await;
         assert_eq!(on_hand_and_usable(seller).await, [56, usable]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_disputed_batch_is_blocked_before_any_background_work() {
+    for is_shipped_first in [false, true] {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let patient = buyer.patient().await;
+        let mut steps =
+            [(seller, SHIP, goods("A1", 10)), (buyer, "/v1/goods-in", with(goods("B2", 10), "confirmed", true))];
+        steps.rotate_right((!is_shipped_first).into());
+        for (staff, path, body) in steps {
+            staff.post(path, body).await;
+        }
+        let recall = json!({ "product": gtin(1), "lot": "A1", "measure": "recall" });
+        Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
+        let paper = json!({ "patient": patient, "code": batch_code(&gtin(1), "B2"), "amount": 1 });
+        assert_eq!(buyer.refusal("/v1/dispensings", paper).await, "node.stock.held");
     }
 }
 

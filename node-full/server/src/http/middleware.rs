@@ -261,6 +261,10 @@ async fn run_change(
         Err(problem) => return problem.into_response(),
     };
     request.extensions_mut().insert(in_flight.call());
+    // The handler must know of every disputed batch whose figures the node already has.
+    if let Some(services) = request.extensions().get::<Arc<Services>>().cloned() {
+        services.compare_batches().await;
+    }
     let target = path_target(&mut request).await;
     let (response, mut details) = details::collect(next.run(request)).await;
     let response = warnings::attach(response, details.was_quarantined.then_some(Warning::QuarantinedByContract));

@@ -1,7 +1,7 @@
 //! Applies [`Usability`] to events on packs and cases, for the restrictions that the ledger's rules cannot see.
 
 use super::{
-    boxes, handed_over,
+    arrivals, boxes, handed_over,
     notices::covering,
     spoiled,
     usability::{Purpose, RecalledSerials, Restriction, Usability},
@@ -20,7 +20,7 @@ use medproof_ledger::{
 };
 use medproof_platform::{api::problem::Problem, history};
 use medproof_rules::body::{Act, OUTSIDE, number};
-use std::collections::{HashMap, hash_map::Entry};
+use std::collections::{HashMap, HashSet, hash_map::Entry};
 
 /// The checks for one kind of event. It caches each batch's restrictions, because an event can name 10,000 packs.
 pub(crate) struct EventCheck<'a> {
@@ -30,6 +30,7 @@ pub(crate) struct EventCheck<'a> {
     kind: EventKind,
     batches: HashMap<(ProductCode, Lot), Vec<Restriction>>,
     serials: HashMap<ProductCode, RecalledSerials>,
+    doubtful: Option<HashSet<PackId>>,
 }
 
 /// Fails if `member` has a recall notice in force for the lot or its product. `product` may be any code of the product,
@@ -66,6 +67,7 @@ impl<'a> EventCheck<'a> {
             kind,
             batches: HashMap::new(),
             serials: HashMap::new(),
+            doubtful: None,
         }
     }
 
@@ -108,12 +110,12 @@ impl<'a> EventCheck<'a> {
             }
         };
         let mut found = Vec::new();
-        let mut has_recalled_serials = false;
+        let mut has_blocked_boxes = !self.doubtful()?.is_empty();
         for (product, lot, _) in self.index.contents(unit)? {
-            has_recalled_serials |= !self.serials_of(&product)?.is_empty();
+            has_blocked_boxes |= !self.serials_of(&product)?.is_empty();
             found.push(self.of_batch(&product, &lot, false)?);
         }
-        if has_recalled_serials {
+        if has_blocked_boxes {
             for pack in self.index.packs_in(unit)? {
                 found.extend(self.of_box(&pack)?.map(Some));
             }
@@ -126,12 +128,19 @@ impl<'a> EventCheck<'a> {
 
     fn of_box(&mut self, pack: &PackId) -> Result<Option<Restriction>> {
         if self.purpose() == Some(Purpose::HandOut)
-            && (boxes::is_suspect(&self.index, self.member, pack)?
+            && (self.doubtful()?.contains(pack)
+                || boxes::is_suspect(&self.index, self.member, pack)?
                 || handed_over::has_absent_units(&self.index, self.member, pack)?)
         {
             return Ok(Some(Restriction::Hold));
         }
         Ok(self.serials_of(&pack.product)?.find(&pack.serial).cloned())
+    }
+
+    /// Returns the packs that have arrived, and whose quarantine is not on the ledger yet.
+    fn doubtful(&mut self) -> Result<&HashSet<PackId>> {
+        let known = self.doubtful.take();
+        Ok(self.doubtful.insert(known.map_or_else(|| arrivals::awaiting_quarantine(&self.index, self.member), Ok)?))
     }
 
     fn serials_of(&mut self, product: &ProductCode) -> Result<&RecalledSerials> {

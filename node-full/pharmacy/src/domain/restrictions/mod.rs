@@ -1,5 +1,6 @@
 //! The reasons why stock must not be used: recalls, a member's own recall letters, holds and expiry.
 
+pub mod arrivals;
 pub mod blocking;
 pub(crate) mod boxes;
 pub mod enforcement;

@@ -4,7 +4,7 @@ use crate::domain::{
     doses::Dose,
     medicines::service::{find_by_text, own},
     restrictions::{
-        boxes,
+        arrivals, boxes,
         letters::{self, types::LetterStatus},
         matching::Matcher,
         stock_holds,
@@ -158,7 +158,9 @@ fn reason(
         if boxes::is_suspect(&index, member, pack)? {
             return Ok(Some(Code::NodeStockSuspect));
         }
-        if stock_holds::on_box(&index, member, pack)?.is_some() {
+        if stock_holds::on_box(&index, member, pack)?.is_some()
+            || arrivals::awaiting_quarantine(&index, member)?.contains(pack)
+        {
             return Ok(Some(Code::NodeStockHeld));
         }
     }

@@ -12,7 +12,7 @@ use crate::{
     domain::{
         medicines::service::MAX_TEXT_BYTES,
         restrictions::{
-            reported_serials,
+            arrivals, reported_serials,
             usability::{Purpose, Usability},
         },
         stock::counted::{
@@ -435,7 +435,7 @@ impl Planner<'_> {
         if holder == OUTSIDE && status == StockStatus::InTransit {
             self.current.is_from_outside = true;
             self.current.is_returned = returns::has_sent(&self.index, self.member, &pack, LeafIndex(u64::MAX))?;
-            self.current.is_blocked = returns::is_faulty(&self.index, &path)?;
+            self.current.is_blocked = arrivals::is_faulty(&self.index, &path)?;
             return Ok(Some(ReceiptAction::Receive));
         }
         let action = self.arrival(&path, holder, (pack_stock_status(&leaf), leaf.state), RefusedObjectKind::Pack);
@@ -476,7 +476,7 @@ impl Planner<'_> {
             above = self.index.packed_in(&path)?;
         }
         self.current.is_returned = history::is_returned(&self.index, path, LeafIndex(u64::MAX))?;
-        self.current.is_blocked = status == StockStatus::InTransit && returns::is_faulty(&self.index, path)?;
+        self.current.is_blocked = status == StockStatus::InTransit && arrivals::is_faulty(&self.index, path)?;
         Ok(if status == StockStatus::InTransit { ReceiptAction::Receive } else { ReceiptAction::InStock })
     }
 

@@ -10,7 +10,7 @@ pub mod notes;
 mod order;
 mod packed;
 mod refusals;
-pub mod returned;
+mod returned;
 pub(crate) mod undoable;
 pub(crate) mod units;
 pub mod verdicts;
@@ -18,7 +18,7 @@ pub mod verdicts;
 use crate::domain::{
     action,
     action::ActionParams,
-    restrictions::holds,
+    restrictions::{arrivals::ReturnInspection, holds},
     stock::{inventory::service::book::MOVEMENT_KINDS, notes::MovementNote},
     trade::service::orders::movement::OrderCheck,
 };
@@ -43,7 +43,6 @@ use medproof_platform::{
     submit::{Submitter, actor, actor::RequestActor, call::MemberRequest, outbox::ItemLockGuard},
 };
 use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, EventPackRef, number};
-use returned::ReturnInspection;
 use std::time::Duration;
 use tokio::task::block_in_place;
 

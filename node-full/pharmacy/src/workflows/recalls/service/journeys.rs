@@ -1,6 +1,6 @@
 //! Finds the events of a pack and the members that sent it back, loose or inside a case.
 
-use crate::domain::trade::service::returns::is_faulty;
+use crate::domain::restrictions::arrivals::is_faulty;
 use medproof_basics::error::Result;
 use medproof_core::{custody::CustodyStep, event::EventKind, identity::MemberId, log::LeafIndex, state::Path};
 use medproof_ledger::index::LedgerIndex;

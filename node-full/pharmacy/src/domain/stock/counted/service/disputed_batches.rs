@@ -16,11 +16,14 @@ use crate::domain::{
     stock::counted::types::EntryKind,
     trade::service::orders::{
         disputes::{self, DisputedPurchase},
-        index::{SCOPE, STATEMENT_CHECKS},
+        index::{FLOW_CHANGES, SCOPE},
     },
 };
 use medproof_basics::db::{Scope, Table};
-use medproof_core::{hash::Digest, identity::Lot, log::LeafIndex};
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, MemberId},
+};
 use medproof_ledger::node::Node;
 use medproof_platform::{
     api::{names, problem::Problem},
@@ -29,21 +32,23 @@ use medproof_platform::{
 use medproof_rules::body::TradeId;
 use tokio::task::block_in_place;
 
-/// The job that compares an order's batches after each statement.
+/// The job that compares an order's batches after each change in either party's figures.
 pub struct BatchComparison<'a>(pub &'a Node);
 
 impl Job for BatchComparison<'_> {
-    type Key = TradeId;
-    type Intent = (LeafIndex, bool);
+    type Key = (TradeId, Option<MemberId>);
+    type Intent = Digest;
     type Output = ();
 
-    const PENDING: Table<TradeId, Self::Intent> = STATEMENT_CHECKS;
+    const PENDING: Table<Self::Key, Digest> = FLOW_CHANGES;
 
-    fn scope(_: &TradeId) -> Scope {
-        SCOPE.into()
+    fn scope((_, member): &Self::Key) -> Scope {
+        member.map_or_else(|| SCOPE.into(), Scope::from)
     }
 
-    async fn advance(&self, order: &TradeId, _: &Self::Intent) -> Result<Option<()>, Problem> {
+    async fn advance(&self, (order, _): &Self::Key, _: &Digest) -> Result<Option<()>, Problem> {
+        // An older comparison must not overwrite a newer one.
+        let _guard = self.0.db().mutex("batch-comparison", order).lock_owned().await;
         block_in_place(|| compare(self.0, *order)).map(Some)
     }
 }

@@ -226,7 +226,7 @@ pub(super) fn document_arrived(tx: &Transaction<'_>, parties: &[MemberId], posit
         let Some(head) = order_of(tx, id)? else { continue };
         if parties::is_statement(id) {
             open::mark(tx, &head, Digest(id.0))?;
-            STATEMENT_CHECKS.insert(tx, &head.id, &(position, true))?;
+            FLOW_CHANGES.insert(tx, &(head.id, None), &Digest(id.0))?;
         }
         head.document(tx)?.map_or(Ok(()), |document| add_number(tx, &head, &document))?;
     }
@@ -309,9 +309,6 @@ fn add_step(
             let is_sale = header.kind == number::SALE && head.seller == Some(header.member);
             let sale = commitment.filter(|_| is_sale).map(|commitment| (header.day, commitment));
             LATER_STEPS.insert(tx, &(head.id, position), &(step.trade, sale))?;
-            if parties::is_statement(step.trade) {
-                STATEMENT_CHECKS.insert(tx, &head.id, &(position, false))?;
-            }
             ORDER_OF_STEP.insert(tx, &step.trade, &head.id)
         }
         _ => Ok(()),
@@ -356,5 +353,6 @@ pub(super) const RETURNS: Table<(MemberId, LeafIndex), ()> = Table::new("order-r
 /// For each party, the steps whose documents this node lacks, each with its own or its order's ID.
 const MISSING: Table<(MemberId, LeafIndex), TradeId> = Table::new("order-missing-document");
 
-/// The orders whose batches must be compared again: the newest statement's log index, and whether it has been fetched.
-pub(crate) const STATEMENT_CHECKS: Table<TradeId, (LeafIndex, bool)> = Table::new("order-statement-check");
+/// The orders whose batches must be compared again, each with the ID of its newest change. The member has changed its own
+/// figures, in its own scope. Without one, the other party's have arrived.
+pub(crate) const FLOW_CHANGES: Table<(TradeId, Option<MemberId>), Digest> = Table::new("order-flow-change");

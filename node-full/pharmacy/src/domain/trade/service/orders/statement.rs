@@ -204,6 +204,7 @@ pub(super) fn queue(tx: &Transaction<'_>, head: &OrderHead, party: MemberId) -> 
     }
     let request = Digest(keyring::random()?);
     open::mark(tx, head, request)?;
+    index::FLOW_CHANGES.insert(tx, &(head.id, Some(party)), &request)?;
     StatementDelivery::PENDING.insert(tx, &(party, head.id), &request)
 }
 

@@ -17,15 +17,14 @@ use medproof_core::{
     event::EventKind,
     identity::{MemberId, PackId},
     log::LeafIndex,
-    state::Path,
 };
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
     node::Node,
 };
-use medproof_platform::{api::problem::Problem, history};
-use medproof_rules::body::{Act, Return, ReturnOutside, ReturnReason, number};
+use medproof_platform::api::problem::Problem;
+use medproof_rules::body::{Act, number};
 pub(crate) use origin::OriginCheck;
 
 /// Fails if `act` returns a pack to a member that neither held it nor issued its product or lot.
@@ -71,23 +70,6 @@ pub(crate) fn refusals(
         refused.extend(movement::undelivered(node, sender, trade, &others)?);
     }
     Ok(refused)
-}
-
-/// Returns true if a reason questions the goods themselves.
-pub(crate) const fn is_fault(reason: ReturnReason) -> bool {
-    matches!(reason, ReturnReason::Recall | ReturnReason::Expired | ReturnReason::Damaged | ReturnReason::Quality)
-}
-
-/// Returns true if an item's newest shipment was a return for such a reason.
-pub(crate) fn is_faulty(index: &LedgerIndex<'_>, item: &Path) -> Result<bool> {
-    let Some((at, number::RETURN | number::RETURN_OUTSIDE)) = history::last_journey(index, item, LeafIndex(u64::MAX))?
-    else {
-        return Ok(false);
-    };
-    Ok(matches!(
-        history::act_at(index, at)?,
-        Act::Return(Return { reason, .. }) | Act::ReturnOutside(ReturnOutside { reason, .. }) if is_fault(reason)
-    ))
 }
 
 /// Returns true if `member` has sent the pack away before the log index `end`.
