@@ -9,7 +9,9 @@ use super::{
 };
 use clap::{ArgGroup, Args};
 use medproof_basics::text::printable_name;
-use medproof_pharmacy::domain::trade::types::orders::{NewOrder, PurchaseOrder, ShippedBatches};
+use medproof_pharmacy::domain::trade::types::orders::{
+    CreditNote, LooseCredit, NewOrder, PurchaseOrder, ShippedBatches,
+};
 use medproof_server::trade::types::orders::{
     CancelOrderRequest, CreditNoteList, NewInvoice, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList,
     OrderLine, OrderMatch, OrderNote, OrderStatus, PurchaseOrderPage, Supplier,
@@ -113,20 +115,21 @@ impl NewOrderArgs {
 
 impl InvoiceArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-        self.issue(context, node, INVOICES)
+        let view = self.issue(context, node, INVOICES)?;
+        Ok(CommandOutput::lines(invoice_lines(context, &typed(&view)?), view))
     }
 
-    fn issue(self, context: &CommandContext, node: &NodeClient, (list, title): (&str, &str)) -> Result<CommandOutput> {
+    fn issue(self, context: &CommandContext, node: &NodeClient, list: &str) -> Result<Value> {
         let lines = Some(parse_lines(&context.output, &self.lines)?).filter(|lines| !lines.is_empty());
-        let view = node.post(&billing_path(&self.order, list), &[], &NewInvoice { number: self.number, lines })?;
-        Ok(CommandOutput::lines(invoice_lines(context, title, &typed(&view)?), view))
+        node.post(&billing_path(&self.order, list), &[], &NewInvoice { number: self.number, lines })
     }
 }
 
 impl CreditNoteArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         let Self { order, number, lines } = self;
-        InvoiceArgs { order, number, lines }.issue(context, node, CREDIT_NOTES)
+        let view = InvoiceArgs { order, number, lines }.issue(context, node, CREDIT_NOTES)?;
+        Ok(CommandOutput::lines(credit_note_lines(context, &typed(&view)?), view))
     }
 }
 
@@ -225,11 +228,12 @@ pub(super) fn cancel(
 }
 
 pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
-    let mut view = node.get(&billing_path(order, INVOICES.0), &[])?;
+    let mut view = node.get(&billing_path(order, INVOICES), &[])?;
     let OrderInvoiceList { invoices } = typed(&view)?;
-    let CreditNoteList { credit_notes, missing, .. } = typed(&node.get(&billing_path(order, CREDIT_NOTES.0), &[])?)?;
-    let all = invoices.iter().map(|it| (INVOICES.1, it)).chain(credit_notes.iter().map(|it| (CREDIT_NOTES.1, it)));
-    let mut lines = all.map(|(title, it)| invoice_lines(context, title, it)).collect::<Vec<_>>().join(&String::new());
+    let CreditNoteList { credit_notes, missing, .. } = typed(&node.get(&billing_path(order, CREDIT_NOTES), &[])?)?;
+    let billed = invoices.iter().map(|it| invoice_lines(context, it));
+    let credited = credit_notes.iter().map(|it| credit_note_lines(context, it));
+    let mut lines = billed.chain(credited).collect::<Vec<_>>().join(&String::new());
     lines.extend((missing > 0).then(|| context.output.phrase("order.missing-documents", &[("count", &missing)])));
     lines.extend(lines.is_empty().then(|| context.output.phrase("word.no-rows", &[])));
     if let Some(fields) = view.as_object_mut() {
@@ -277,14 +281,30 @@ fn order_output(context: &CommandContext, response: Value) -> Result<CommandOutp
     Ok(CommandOutput::lines(lines, response))
 }
 
-fn invoice_lines(context: &CommandContext, title: &str, invoice: &OrderInvoice) -> Vec<String> {
+fn invoice_lines(context: &CommandContext, invoice: &OrderInvoice) -> Vec<String> {
+    billing_lines(context, "order.invoice", invoice, &[])
+}
+
+fn credit_note_lines(context: &CommandContext, note: &CreditNote) -> Vec<String> {
+    billing_lines(context, "order.credit-note", &note.document, &note.loose_units)
+}
+
+fn billing_lines(context: &CommandContext, title: &str, invoice: &OrderInvoice, loose: &[LooseCredit]) -> Vec<String> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
-    let row = |line: &NewOrderLine| {
-        let product = labels.product(line.product.strip_prefix("1:").unwrap_or(&line.product));
-        [product, line.quantity.to_string(), line.price.clone().unwrap_or_default()]
-    };
+    let name = |code: &str| labels.product(code.strip_prefix("1:").unwrap_or(code));
+    let row = |it: &NewOrderLine| [name(&it.product), it.quantity.to_string(), it.price.clone().unwrap_or_default()];
     let mut lines = vec![output.phrase(title, &[("number", &invoice.number), ("day", &invoice.day)])];
-    lines.extend(table(output, "columns.invoice-lines", invoice.lines.iter().map(row)));
+    if loose.is_empty() || !invoice.lines.is_empty() {
+        lines.extend(table(output, "columns.invoice-lines", invoice.lines.iter().map(row)));
+    }
+    for it in loose {
+        let key = if it.units < 0 { "order.units-kept" } else { "order.units-credited" };
+        let amount = it.amount.as_deref().unwrap_or("-");
+        lines.push(output.phrase(
+            key,
+            &[("name", &name(&it.product)), ("units", &it.units.abs()), ("size", &it.pack_size), ("amount", &amount)],
+        ));
+    }
     lines.extend(total_line(output, invoice.total.as_deref(), invoice.currency.as_deref()));
     lines.push(output.phrase("order.id", &[("id", &invoice.id)]));
     lines
@@ -360,9 +380,8 @@ fn encoded(order: &str) -> String {
     order.bytes().map(encode).collect()
 }
 
-/// The last part of the path, and the phrase that heads each document.
-const INVOICES: (&str, &str) = ("invoices", "order.invoice");
-const CREDIT_NOTES: (&str, &str) = ("credit-notes", "order.credit-note");
+const INVOICES: &str = "invoices";
+const CREDIT_NOTES: &str = "credit-notes";
 const SHIPMENTS_PATH: &str = "/v1/stock/shipments";
 const ORDERS_PATH: &str = "/v1/purchase-orders";
 

@@ -1,7 +1,7 @@
 //! Returns of opened packs and of patients' medicine along the supply chain.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin,
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code,
     prescriptions::with,
     region, units,
     wholesale::{SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
@@ -97,6 +97,7 @@ async fn an_opened_pack_and_its_returned_tablets_go_upstream_as_one_pack() {
             let lines = &seller.get(&format!("/v1/purchase-orders/{order}")).await["lines"];
             assert_eq!(fields(lines, &["received", "returned", "in_transit"]), json!([[1, 1, 0]]), "{order}");
         }
+        assert_eq!([boxes(first).await, boxes(middle).await, boxes(last).await], [5, 1, 2]);
         assert_eq!([first.amounts().await, middle.amounts().await], ["0 30 5 0 25 6", "0 12 6 0 0 10"]);
     }
 }
@@ -117,4 +118,111 @@ async fn a_return_that_arrived_at_once_stays_a_return_whatever_happens_next() {
             assert_eq!(middle.balanced_units(&gtin(1)).await, 0);
         }
     }
+}
+
+/// Sums a member's figures in a recall.
+async fn boxes(staff: Staff<'_>) -> u64 {
+    let row = staff.progress(&gtin(1), "A1").await;
+    let columns = ["on_hand", "in_transit", "quarantined", "returned", "destroyed", "dispensed", "other"];
+    columns.iter().flat_map(|it| [&row["packs"][it], &row["without_serials"][it]]).map(|it| it.as_u64().unwrap()).sum()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recall_counts_a_box_once_and_waits_for_both_of_its_parts() {
+    let rest = ("/v1/packs/destroy", true);
+    let tablets = ("/v1/stock/return", false);
+    for (given, steps, uncollected) in
+        [(10, vec![tablets], [1, 1]), (6, vec![rest, tablets], [2, 1]), (6, vec![tablets, rest], [2, 2])]
+    {
+        let node = region().await;
+        let ([.., last], codes) = sell_twice(&node).await;
+        let paper = json!({ "patient": last.patient().await, "code": codes[0], "amount": given });
+        let done = last.post("/v1/dispensings", paper).await;
+        last.post(
+            "/v1/dispensings/return",
+            json!({ "dispensing": done["id"], "code": codes[0], "quantity": units(3) }),
+        )
+        .await;
+        let mut seen = Vec::new();
+        for step in steps.into_iter().map(Some).chain([None]) {
+            let counts = last.progress(&gtin(1), "A1").await["collection"].take();
+            let [open, collected] = ["uncollected", "collected"].map(|it| counts[it].as_u64().unwrap());
+            assert_eq!([boxes(last).await, open + collected], [2, 2], "{given} before {step:?}");
+            seen.push(open);
+            if let Some((path, is_pack)) = step {
+                last.post(path, if is_pack { json!([codes[0]]) } else { with(loose(3), "order", "PO-10") }).await;
+            }
+        }
+        assert_eq!((&seen[..2], seen.last()), (&uncollected[..], Some(&1)), "{given}");
+    }
+}
+
+/// Issues an order's default credit note, after checking that the list has announced it. Returns its total.
+async fn credit(seller: Staff<'_>, order: &str) -> Value {
+    let path = format!("/v1/orders/{order}/credit-notes");
+    let before = seller.get(&path).await;
+    let number = format!("C-{}", before["credit_notes"].as_array().unwrap().len());
+    let total = seller.post(&path, json!({ "number": number })).await["total"].take();
+    assert_eq!([&before["due"]["total"], &seller.get(&path).await["due"]], [&total, &Value::Null]);
+    seller.refusal(&path, json!({ "number": "Again" })).await;
+    total
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_credit_note_refunds_only_the_counted_units_that_came_back() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    let billed = |quantity: u32| json!([{ "product": gtin(1), "quantity": quantity, "price": "0.55" }]);
+    seller.post("/v1/orders/PO-1/invoices", json!({ "number": "I-1", "lines": billed(10) })).await;
+    // The first three add up to the price of the pack.
+    for (count, total) in [(3, "0.16"), (4, "0.22"), (3, "0.17"), (8, "0.44"), (5, "0.27")] {
+        buyer.post("/v1/stock/return", loose(count)).await;
+        assert_eq!(credit(seller, "PO-1").await, total);
+    }
+    let cancelled = seller.post("/v1/orders/PO-1/credit-notes", json!({ "number": "X", "lines": billed(7) })).await;
+    assert_eq!(cancelled["total"], "4.24");
+    let list = buyer.get("/v1/orders/PO-1/credit-notes").await;
+    assert_eq!([&list["credit_notes"][5], &list["net_invoices"]], [&cancelled, &json!([])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_credit_note_refunds_the_rest_of_a_pack_and_its_returned_tablets_once() {
+    for (is_pack_first, totals) in [(true, ["4.00", "2.00"]), (false, ["2.00", "4.00"])] {
+        let node = region().await;
+        let ([_, seller, buyer], codes) = sell_twice(&node).await;
+        seller.post("/v1/orders/PO-10/invoices", json!({ "number": "I-1" })).await;
+        let paper = json!({ "patient": buyer.patient().await, "code": codes[0], "amount": 6 });
+        let done = buyer.post("/v1/dispensings", paper).await;
+        buyer
+            .post("/v1/dispensings/return", json!({ "dispensing": done["id"], "code": codes[0], "quantity": units(2) }))
+            .await;
+        let mut steps = [
+            ("/v1/stock/return".to_owned(), with(loose(2), "order", "PO-10")),
+            (format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[0]])),
+        ];
+        steps.rotate_right(is_pack_first.into());
+        for ((path, body), total) in steps.into_iter().zip(totals) {
+            buyer.post(&path, body).await;
+            assert_eq!(credit(seller, "PO-10").await, total);
+        }
+        // The seller's own use of the rest changes nothing.
+        seller.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 1 }])).await;
+        buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[1]])).await;
+        assert_eq!(credit(seller, "PO-10").await, "10.00");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_credit_note_refunds_the_rest_of_a_box_that_the_buyer_has_scanned() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    seller.post(SHIP, goods("A1", 1)).await;
+    buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": code }] })).await;
+    seller.post("/v1/orders/PO-1/invoices", json!({ "number": "I-1" })).await;
+    buyer.post("/v1/packs/dispense-partly", json!([{ "code": code, "amount": 3 }])).await;
+    buyer.post("/v1/packs/return-outside", json!([code])).await;
+    assert_eq!(credit(seller, "PO-1").await, "5.60");
 }

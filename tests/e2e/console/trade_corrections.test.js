@@ -17,10 +17,10 @@ withDemo(async (here) => {
 });
 
 /** Orders and ships ten counted packs at 8, and books their receipt under `receivedLot`. */
-async function deliver(number, digits, receivedLot) {
+async function deliver(number, digits, receivedLot, size = "1 bag") {
   const product = checked(digits);
   const goods = (lot) => ({ order: number, lines: [{ code: gs1(product, lot), quantity: 10 }] });
-  const medicine = { name_en: `Medicine ${number}`, pack_size: "1 bag" };
+  const medicine = { name_en: `Medicine ${number}`, pack_size: size };
   await asked(node, "/v1/goods-in", { lines: [{ ...goods("A1").lines[0], medicine }] }, seller);
   const lines = [{ product, quantity: 10, price: "8" }];
   await asked(node, "/v1/purchase-orders", { number, supplier: { member: 7 }, currency: "CNY", lines }, buyer);
@@ -29,16 +29,26 @@ async function deliver(number, digits, receivedLot) {
   return goods(receivedLot).lines[0];
 }
 
-test("a seller credits the packs that came back", async (t) => {
-  const line = await deliver("PO-CREDIT", "0690123400041", "A1");
+test("a seller credits the packs and tablets that came back", async (t) => {
+  const line = await deliver("PO-CREDIT", "0690123400041", "A1", "10 tablets");
   await asked(node, "/v1/orders/PO-CREDIT/invoices", { number: "I-1" }, seller);
-  await asked(node, "/v1/stock/return", { order: "PO-CREDIT", lines: [{ ...line, quantity: 3 }] }, buyer);
+  const lines = [{ ...line, quantity: 2, loose_units: 6 }];
+  await asked(node, "/v1/stock/return", { order: "PO-CREDIT", lines }, buyer);
   const page = await openConsole(t, browser, node, seller, { path: "/orders/PO-CREDIT" });
-  await click(page, "Enter credit note");
-  await expect(page.getByRole("dialog").getByRole("spinbutton")).toHaveValue("3");
+  await row(page, /A1.*3 \(one opened.*6/).waitFor();
+  await click(page, "Credit the returns");
+  await expect(page.getByRole("dialog")).toContainText("less the units that did not come back: 4 (10 per pack) · 3.20");
+  await checkScreen(page, "credit-note-due");
   await fill(page, { "Invoice number": "C-1" });
   await click(page, "Send credit note");
-  await row(page, /C-1.*−24\.00 CNY/).waitFor();
+  await row(page, /C-1.*−20\.80 CNY/).waitFor();
+  await page.getByRole("button", { name: "Credit the returns" }).waitFor({ state: "hidden" });
+
+  await click(page, "Enter credit note");
+  await page.getByRole("dialog").getByRole("spinbutton").fill("1");
+  await fill(page, { "Invoice number": "C-2" });
+  await click(page, "Send credit note");
+  await row(page, /C-2.*−8\.00 CNY/).waitFor();
   await checkScreen(page, "credit-note");
 });
 

@@ -5691,16 +5691,35 @@ export interface components {
             /** @description The key's staff roles. */
             staff: string[];
         };
+        /** @description A credit note. */
+        CreditNote: {
+            /** @description The currency of the prices. */
+            currency: string | null;
+            /** @description The day on which it was issued, `YYYY-MM-DD`. */
+            day: string;
+            /** @description Its ID, which is also the ID of its trade step. */
+            id: string;
+            /** @description The lines. */
+            lines: components["schemas"]["InvoiceLine"][];
+            /** @description The corrections for packs that came back opened. */
+            loose_units: components["schemas"]["LooseCredit"][];
+            /** @description Its number. */
+            number: string;
+            /** @description The sum of the lines' amounts, if every line has a price. Each is rounded to the currency's minor unit. */
+            total: string | null;
+        };
         /** @description The credit notes of an order. */
         CreditNoteList: {
             /** @description The credit notes whose documents this node has, oldest first. Their amounts are positive. */
-            credit_notes: components["schemas"]["OrderInvoice"][];
+            credit_notes: components["schemas"]["CreditNote"][];
+            /** @description The returned goods that have not been credited yet. A credit note without `lines` has these. */
+            due?: components["schemas"]["DueCredit"] | null;
             /**
              * Format: uint
              * @description The number of invoices and credit notes whose documents have not reached this node.
              */
             missing: number;
-            /** @description The invoices without the credited packs. One that is credited in full is left out. */
+            /** @description The invoices without the credited packs. One whose packs are all credited is left out. */
             net_invoices: components["schemas"]["OrderInvoice"][];
         };
         /** @description A request to decline a proposal. */
@@ -5930,6 +5949,15 @@ export interface components {
             time_ms: number;
             /** @description The reasons to check this dispensing. */
             warnings?: components["schemas"]["RequestWarning"][];
+        };
+        /** @description The contents of a credit note that has not been issued. */
+        DueCredit: {
+            /** @description The packs, at their invoiced prices. */
+            lines: components["schemas"]["InvoiceLine"][];
+            /** @description The corrections for packs that came back opened. */
+            loose_units: components["schemas"]["LooseCredit"][];
+            /** @description The sum of both, if everything has a price. */
+            total: string | null;
         };
         /** @description A request to dismiss a report or lift an order. */
         EndListedNotice: {
@@ -7762,6 +7790,23 @@ export interface components {
         LoginWays: {
             /** @description Whether login through the member's OpenID provider is available. */
             openid: boolean;
+        };
+        /** @description The base units, such as tablets, by which a credit note differs from its whole packs. */
+        LooseCredit: {
+            /** @description Their share of the invoiced price, with the same sign. */
+            amount: string | null;
+            /**
+             * Format: uint32
+             * @description The base units of a full pack.
+             */
+            pack_size: number;
+            /** @description The product's code. */
+            product: string;
+            /**
+             * Format: int64
+             * @description Negative for units that did not come back with their pack, and positive if they are credited later.
+             */
+            units: number;
         };
         /** @description A dispensing whose patient is unknown, because the node was recovered from an older backup. */
         LostDispensing: {
@@ -18017,7 +18062,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["OrderInvoice"];
+                    "application/json": components["schemas"]["CreditNote"];
                 };
             };
             /** @description Success. */
@@ -18026,7 +18071,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["OrderInvoice"];
+                    "application/json": components["schemas"]["CreditNote"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -21490,7 +21535,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description At most 16777216 bytes. */
+        /** @description At most 100663296 bytes. */
         requestBody: {
             content: {
                 "application/octet-stream": string;

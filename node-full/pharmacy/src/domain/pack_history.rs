@@ -28,7 +28,11 @@ pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
     /// The number of units in the full pack.
     pub(crate) full: u16,
+    /// The number of units that have been taken out of it.
+    pub(crate) taken: u16,
     pub(crate) dispensings: Vec<DispensingEvent>,
+    /// The returns of the opened pack to a supplier, each with its `taken` and `full` units at that time.
+    pub(crate) opened_returns: Vec<(LeafIndex, u16, u16)>,
     /// The dispensing that an `Undo` event would reverse, as an index into `dispensings`.
     undoable: Option<usize>,
 }
@@ -207,7 +211,14 @@ impl<'a> HistoryReader<'a> {
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
         let steps = self.index.custody(&path)?;
         let before_last = if let Some(PriorState::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
-        let mut history = DispensingHistory { leaf, full: 0, dispensings: Vec::new(), undoable: None };
+        let mut history = DispensingHistory {
+            leaf,
+            full: 0,
+            taken: 0,
+            dispensings: Vec::new(),
+            opened_returns: Vec::new(),
+            undoable: None,
+        };
         // `taken` counts the units removed from the pack so far. The pack's original quantity is read from its
         // registration event only when needed, because that event is large and may be archived.
         let (mut taken, mut registration) = (0_i64, None);
@@ -241,6 +252,10 @@ impl<'a> HistoryReader<'a> {
                     registration = Some(*index);
                     history.undoable = None;
                 }
+                number::RETURN | number::RETURN_OUTSIDE if taken > 0 => {
+                    let full = self.left_after(registration, 0)?;
+                    history.opened_returns.push((*index, taken.try_into().unwrap_or(full), full));
+                }
                 number::SAMPLE | number::EXPORT => history.undoable = None,
                 number::UNDO => {
                     let last = history.undoable.and_then(|at| history.dispensings.get(at));
@@ -259,6 +274,7 @@ impl<'a> HistoryReader<'a> {
         }
         // The last dispensing can no longer be undone if the pack has since been put on hold or changed holder.
         history.undoable = history.undoable.filter(|_| before_last.is_some());
+        history.taken = taken.try_into().unwrap_or(0);
         history.full = u16::try_from(i64::from(history.leaf.quantity_left) + taken).unwrap_or(u16::MAX);
         // The leaf forgets what was left in an opened pack that went back to an outside supplier.
         if taken > 0 && steps.last().is_some_and(|(_, step)| step.entry().kind == number::RETURN_OUTSIDE) {

@@ -12,8 +12,8 @@ use medproof_pharmacy::{
     domain::trade::types::{
         NewTradeStep, RecordedTradeStep, TradeStepPage,
         orders::{
-            CancelOrderRequest, CheckedDelivery, CreditNoteList, NewInvoice, NewOrder, OrderInvoice, OrderInvoiceList,
-            PurchaseOrder, PurchaseOrderPage,
+            CancelOrderRequest, CheckedDelivery, CreditNote, CreditNoteList, NewInvoice, NewOrder, OrderInvoice,
+            OrderInvoiceList, PurchaseOrder, PurchaseOrderPage,
         },
     },
     workflows::packs::types::ScannedItemInput,
@@ -69,7 +69,7 @@ pub(crate) const ROUTES: &[Route] = &[
         )
         .allow_event(number::SALE)
         .body::<NewInvoice>()
-        .returns::<OrderInvoice>(),
+        .returns::<CreditNote>(),
     Route::post("/v1/deliveries/check", |method| on(method, delivery::check))
         .summary("Compares a delivery with its despatch advice and order: missing, surplus and mismatched packs")
         .staff(&[Pharmacist, GoodsIn, Machine])

@@ -1,46 +1,47 @@
 // The invoices and credit notes of an order, which the seller enters and both parties see.
 
 import { useQuery } from "@tanstack/react-query";
-import { Alert, Button, Card, Col, Form, Input, InputNumber, Row, Space } from "antd";
+import { Alert, Button, Card, Space } from "antd";
 import { type ReactNode, useState } from "react";
-import { printable } from "@medproof/verify/ui/printable.js";
 import { api, body, type Schema } from "../../api/client.js";
-import { type Override, overrideHeaders } from "../../api/override.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";
-import { InputError, Loaded } from "../../components/error_alert.js";
-import { FormDialog } from "../../components/form_dialog.js";
+import { Loaded } from "../../components/error_alert.js";
 import { formatAmount, formatPrice, withCurrency } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
-import { type Order, orderNumber, PRICE_PATTERN, useLineNames } from "./api.js";
+import { type Order, useLineNames } from "./api.js";
+import { DueCreditDialog, InvoiceDialog, type Kind, shipped } from "./invoice_dialog.js";
 import { findDifferences, InvoiceStatus } from "./invoice_status.js";
 import { MESSAGES } from "./messages.js";
 
 type Invoice = Schema<"OrderInvoice">;
-type Kind = "invoices" | "credit-notes";
+type Contents = Pick<Invoice, "lines"> & { loose_units?: Schema<"LooseCredit">[] };
+
+interface Billing {
+  /** The invoices, followed by the credit notes. */
+  rows: (Invoice & Contents & { isCredit?: boolean })[];
+  net: Invoice[];
+  missing: number;
+  due: Schema<"DueCredit"> | null | undefined;
+}
 
 /** The order's invoices. */
 export function Invoices({ order }: { order: Order }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
-  const [entering, setEntering] = useState<Kind>();
+  const [entering, setEntering] = useState<Kind | "due">();
   const query = useQuery({ queryKey: ["invoices", order.id], queryFn: () => loadBilling(order.id) });
   const net = query.data?.net ?? [];
   const missing = query.data?.missing ?? 0;
-  const lineName = useLineNames(query.data?.rows.flatMap(({ lines }) => lines) ?? []);
+  const due = query.data?.due;
   const isVoid =
     order.comparison === "not-compared" ||
     (order.status === "cancelled" && order.lines.every((line) => shipped(line) === 0));
   const mayEnter =
     order.supplier.member === user.member && user.may("post /v1/orders/{order}/invoices") && query.isSuccess && !isVoid;
   const differences = findDifferences(order, net);
-  const showLines = ({ lines, currency }: Invoice): ReactNode =>
-    lines.map((line, index) => (
-      <div key={index}>
-        {t("linePacks", { name: lineName(line), count: line.quantity })}
-        {line.price && ` × ${formatPrice(line.price, currency)}`}
-      </div>
-    ));
+  const dueTotal = due?.total ? withCurrency(formatAmount(due.total, order.currency), order.currency) : "";
+  const close = (): void => setEntering(undefined);
   return (
     <Card
       size="small"
@@ -63,6 +64,19 @@ export function Invoices({ order }: { order: Order }): ReactNode {
       {missing > 0 && (
         <Alert className="spaced" type="warning" showIcon title={t("missingInvoices", { count: missing })} />
       )}
+      {due && mayEnter && (
+        <Alert
+          className="spaced"
+          type="info"
+          showIcon
+          title={`${t("creditDue")} ${dueTotal}`}
+          action={
+            <Button size="small" onClick={() => setEntering("due")}>
+              {t("creditReturns")}
+            </Button>
+          }
+        />
+      )}
       <Loaded query={query}>
         {({ rows: invoices }) =>
           invoices.length === 0 ? (
@@ -81,7 +95,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
                   render: ({ number }) => <Code>{number}</Code>,
                 },
                 { title: t("invoiceDate"), value: ({ day }) => day },
-                { title: t("invoiceLines"), render: showLines },
+                { title: t("invoiceLines"), render: (row) => <BilledLines contents={row} currency={row.currency} /> },
                 {
                   title: t("total"),
                   align: "right",
@@ -104,126 +118,51 @@ export function Invoices({ order }: { order: Order }): ReactNode {
           )
         }
       </Loaded>
-      {entering && <InvoiceDialog kind={entering} order={order} earlier={net} onClose={() => setEntering(undefined)} />}
+      {entering === "due" && due && (
+        <DueCreditDialog order={order} onClose={close}>
+          <BilledLines contents={due} currency={order.currency} />
+          <p>
+            <strong>{dueTotal && `${t("total")} −${dueTotal}`}</strong>
+          </p>
+        </DueCreditDialog>
+      )}
+      {entering && entering !== "due" && <InvoiceDialog kind={entering} order={order} earlier={net} onClose={close} />}
     </Card>
   );
 }
 
-/** Loads the invoices followed by the credit notes, and what those leave of the invoices. */
-async function loadBilling(
-  order: string,
-): Promise<{ rows: (Invoice & { isCredit?: boolean })[]; net: Invoice[]; missing: number }> {
+function BilledLines({ contents, currency }: { contents: Contents; currency: Invoice["currency"] }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const { lines, loose_units: loose = [] } = contents;
+  const lineName = useLineNames([...lines, ...loose]);
+  return (
+    <>
+      {lines.map((line, index) => (
+        <div key={index}>
+          {t("linePacks", { name: lineName(line), count: line.quantity })}
+          {line.price && ` × ${formatPrice(line.price, currency)}`}
+        </div>
+      ))}
+      {loose.map((part) => (
+        <div key={part.product}>
+          {t(part.units < 0 ? "unitsKept" : "unitsCredited", {
+            name: lineName(part),
+            units: Math.abs(part.units),
+            size: part.pack_size,
+          })}
+          {part.amount && ` · ${formatAmount(part.amount.replace("-", ""), currency)}`}
+        </div>
+      ))}
+    </>
+  );
+}
+
+/** Loads the invoices and credit notes, what those leave of the invoices, and the returns that are still to be credited. */
+async function loadBilling(order: string): Promise<Billing> {
   const request = { params: { path: { order } } };
-  const [{ invoices }, { credit_notes: notes, net_invoices: net, missing }] = await Promise.all([
+  const [{ invoices }, { credit_notes: notes, net_invoices: net, missing, due }] = await Promise.all([
     body(api.GET("/v1/orders/{order}/invoices", request)),
     body(api.GET("/v1/orders/{order}/credit-notes", request)),
   ]);
-  return { rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))], net, missing };
-}
-
-const shipped = (line: Schema<"OrderLine">): number => line.in_transit + line.received;
-
-interface Values {
-  number: string;
-  lines: { quantity: number; price: string }[];
-}
-
-/** Starts with the packs that were shipped and not yet invoiced, at the order's prices, or with those to credit. */
-function InvoiceDialog({
-  kind,
-  order,
-  earlier,
-  onClose,
-}: {
-  kind: Kind;
-  order: Order;
-  earlier: Invoice[];
-  onClose: () => void;
-}): ReactNode {
-  const t = useMessages(MESSAGES);
-  // The form's fields are in the order of these lines, which must not change while it is open.
-  const [lines] = useState(order.lines);
-  const lineName = useLineNames(lines);
-  const invoiced = (product: string): number =>
-    earlier
-      .flatMap((invoice) => invoice.lines)
-      .reduce((sum, line) => sum + (line.product === product ? line.quantity : 0), 0);
-  const isCredit = kind === "credit-notes";
-  const initialValues = {
-    lines: lines.map((line) => ({
-      quantity: Math.max(0, (isCredit ? -1 : 1) * (shipped(line) - invoiced(line.product))),
-      price: isCredit ? "" : formatPrice(line.price, order.currency),
-    })),
-  };
-  const submit = (values: Values, override?: Override): Promise<unknown> => {
-    const billed = lines
-      .map(({ product, name }, index) => ({
-        product,
-        name,
-        quantity: values.lines[index]?.quantity ?? 0,
-        price: values.lines[index]?.price || null,
-      }))
-      .filter(({ quantity }) => quantity > 0);
-    if (billed.length === 0) throw new InputError(t("nothingBilled"));
-    return api.POST(`/v1/orders/{order}/${kind}`, {
-      params: { path: { order: order.id } },
-      headers: overrideHeaders(override),
-      body: { number: values.number.trim(), lines: billed },
-    });
-  };
-  return (
-    <FormDialog<Values>
-      title={t(isCredit ? "creditNoteTitle" : "invoiceTitle", { number: orderNumber(order) })}
-      submitLabel={t(isCredit ? "sendCreditNote" : "sendInvoice")}
-      success={t(isCredit ? "creditNoteSent" : "invoiceSent")}
-      initialValues={initialValues}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      <Form.Item
-        name="number"
-        label={t("invoiceNumber")}
-        rules={[{ required: true, whitespace: true, message: t("invoiceNumberRequired") }]}
-      >
-        <Input maxLength={40} autoComplete="off" />
-      </Form.Item>
-      {lines.map((line, index) => (
-        <div key={line.product} role="group" aria-label={lineName(line)}>
-          <p>
-            <strong>{lineName(line)}</strong>{" "}
-            <span className="secondary">
-              {t("shippedAndBilled", { shipped: shipped(line), billed: invoiced(line.product) })}
-            </span>
-          </p>
-          <Row gutter={16}>
-            <Col span={12}>
-              <Form.Item
-                name={["lines", index, "quantity"]}
-                label={t("packs")}
-                rules={[{ required: true, type: "integer", min: 0, message: t("packsOrZero") }]}
-              >
-                <InputNumber style={{ width: "100%" }} />
-              </Form.Item>
-            </Col>
-            <Col span={12}>
-              <Form.Item
-                name={["lines", index, "price"]}
-                label={t("price")}
-                rules={[
-                  { required: line.price !== null && !isCredit, pattern: PRICE_PATTERN, message: t("priceFormat") },
-                ]}
-              >
-                <Input
-                  inputMode="decimal"
-                  placeholder={isCredit ? t("asInvoiced") : ""}
-                  suffix={printable(order.currency ?? "")}
-                />
-              </Form.Item>
-            </Col>
-          </Row>
-        </div>
-      ))}
-      <p className="secondary">{t("invoiceFinal")}</p>
-    </FormDialog>
-  );
+  return { rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))], net, missing, due };
 }

@@ -146,7 +146,21 @@ export const MESSAGES = defineMessages({
   sendInvoice: ["Send invoice", "提交发票"],
   invoiceSent: ["Invoice sent", "发票已提交"],
   creditNote: ["Credit note", "红字发票"],
-  credited: ["Credited in full", "已全额冲红"],
+  credited: ["All packs credited", "数量已全部冲红"],
+  creditDue: ["Returned goods have not been credited yet.", "有退货尚未开具红字发票。"],
+  creditReturns: ["Credit the returns", "按退货冲红"],
+  creditWholePacks: [
+    "The packs that you enter here are credited in full, whether or not they came back.",
+    "此处填写的数量按整包装全额冲红，不核对是否已退货。",
+  ],
+  unitsKept: [
+    "{name}: less the units that did not come back: {units} ({size} per pack)",
+    "{name}：扣除未退回的拆零数量 {units}（每包装 {size}）",
+  ],
+  unitsCredited: [
+    "{name}: loose units credited: {units} ({size} per pack)",
+    "{name}：补冲拆零数量 {units}（每包装 {size}）",
+  ],
   enterCreditNote: ["Enter credit note", "录入红字发票"],
   creditNoteTitle: ["Credit note for order {number}", "为订单 {number} 录入红字发票"],
   asInvoiced: ["As invoiced", "按原发票单价"],

@@ -225,11 +225,52 @@ pub struct OrderInvoiceList {
 #[non_exhaustive]
 pub struct CreditNoteList {
     /// The credit notes whose documents this node has, oldest first. Their amounts are positive.
-    pub credit_notes: Vec<OrderInvoice>,
-    /// The invoices without the credited packs. One that is credited in full is left out.
+    pub credit_notes: Vec<CreditNote>,
+    /// The invoices without the credited packs. One whose packs are all credited is left out.
     pub net_invoices: Vec<OrderInvoice>,
     /// The number of invoices and credit notes whose documents have not reached this node.
     pub missing: usize,
+    /// The returned goods that have not been credited yet. A credit note without `lines` has these.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due: Option<DueCredit>,
+}
+
+/// A credit note.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CreditNote {
+    /// The fields that it shares with an invoice. Its total includes `loose_units`.
+    #[serde(flatten)]
+    pub document: OrderInvoice,
+    /// The corrections for packs that came back opened.
+    pub loose_units: Vec<LooseCredit>,
+}
+
+/// The contents of a credit note that has not been issued.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct DueCredit {
+    /// The packs, at their invoiced prices.
+    #[schemars(with = "Vec<InvoiceLine>")]
+    pub lines: Vec<NewOrderLine>,
+    /// The corrections for packs that came back opened.
+    pub loose_units: Vec<LooseCredit>,
+    /// The sum of both, if everything has a price.
+    pub total: Option<String>,
+}
+
+/// The base units, such as tablets, by which a credit note differs from its whole packs.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct LooseCredit {
+    /// The product's code.
+    pub product: String,
+    /// Negative for units that did not come back with their pack, and positive if they are credited later.
+    pub units: i64,
+    /// The base units of a full pack.
+    pub pack_size: u32,
+    /// Their share of the invoiced price, with the same sign.
+    pub amount: Option<String>,
 }
 
 /// The order that goods were compared with, and the result.

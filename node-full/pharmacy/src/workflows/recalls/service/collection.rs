@@ -27,18 +27,19 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::ItemId;
 
-/// Counts a member's packs of these batches. Its counted stock is left out unless its figures are given.
+/// Counts a member's packs of these batches. Its counted stock is left out unless its figures are given, with the
+/// number of boxes that are in both stocks.
 pub(super) fn of_member(
     node: &Node,
     member: MemberId,
     scope: &Scope,
     packs: RecallCounts,
-    counted: Option<RecallCounts>,
+    counted: Option<(RecallCounts, u64)>,
 ) -> Result<Collection, Problem> {
     let book = StockBook::open(node, member)?;
     let index = book.index();
     let mut journeys = Journeys::new(&index);
-    let mut counts = Collection { collected: packs.returned + packs.destroyed, ..Collection::default() };
+    let mut counts = Collection::default();
     for (product, lots) in &scope.batches {
         index.each_pack(product, lots, |path, leaf| {
             let standing = index.pack_standing(path, leaf)?;
@@ -61,12 +62,17 @@ pub(super) fn of_member(
             Ok(())
         })?;
     }
-    if let Some(counted) = counted {
+    if let Some((counted, split)) = counted {
+        add_counted(&index, member, scope, &mut counts)?;
+        // Such a box is collected once both parts are.
+        let set_aside = split.min(counts.collected);
+        counts.collected -= set_aside;
+        counts.uncollected = counts.uncollected.saturating_sub(split - set_aside);
         counts.collected += counted.returned + counted.destroyed;
         counts.uncollected += counted.in_transit;
         counts.missing += counted.other;
-        add_counted(&index, member, scope, &mut counts)?;
     }
+    counts.collected += packs.returned + packs.destroyed;
     Ok(counts)
 }
 

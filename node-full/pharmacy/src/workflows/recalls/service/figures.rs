@@ -5,6 +5,7 @@ use super::{
     journeys::{Journey, Journeys},
     recipients::RecipientSearch,
     selection::Selection,
+    split_boxes,
     surplus::{self, OutsideReturns},
 };
 use crate::{
@@ -92,22 +93,21 @@ impl Scope {
         (member, mut packs): (MemberId, RecallCounts),
         with_counted: bool,
     ) -> std::result::Result<HolderProgress, Problem> {
+        let counted = with_counted.then(|| count_without_serials(node, member, self, &mut packs)).transpose()?;
         if packs.returned > 0 {
             packs.split_returns(surplus::recorded(node, member, self)?);
         }
         let has_patients = node.roles(member).unwrap_or_default().iter().any(|role| CARE_PROVIDERS.contains(role));
-        let without_serials =
-            with_counted.then(|| count_without_serials(node, member, self, &mut packs)).transpose()?;
         let mut holder = HolderProgress {
             member: member.0,
             packs,
-            without_serials,
+            without_serials: counted.map(|(counts, _)| counts),
             patients: has_patients.then(|| count_patients(node, records, member, &self.target)).transpose()?,
             collection: Some(Collection::default()),
             ..HolderProgress::default()
         };
         if holder.is_affected() {
-            holder.collection = Some(collection::of_member(node, member, self, packs, holder.without_serials)?);
+            holder.collection = Some(collection::of_member(node, member, self, packs, counted)?);
         }
         Ok(holder)
     }
@@ -170,7 +170,7 @@ impl RecallCounts {
     }
 
     /// Returns the figure under which its holder counts a pack.
-    fn column(&mut self, standing: PackStanding, journey: &Journey) -> &mut u64 {
+    pub(super) fn column(&mut self, standing: PackStanding, journey: &Journey) -> &mut u64 {
         match (standing.status, standing.state.known()) {
             (StockStatus::Held | StockStatus::InTransit, Some(State::Quarantined | State::Locked)) => {
                 &mut self.quarantined
@@ -203,18 +203,21 @@ fn count_patients(
     Ok(PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient, unidentified })
 }
 
-/// Counts the stock without serials, and takes the packs that patients have brought back into it off `packs`.
+/// Counts the stock without serials, and merges the boxes that it shares with `packs`. Also returns the number of those
+/// that are in stock in two parts.
 fn count_without_serials(
     node: &Node,
     member: MemberId,
     scope: &Scope,
     packs: &mut RecallCounts,
-) -> std::result::Result<RecallCounts, Problem> {
+) -> std::result::Result<(RecallCounts, u64), Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
     let mut totals = PackTotals::default();
     for (product, lot) in scope.lots() {
-        totals.add(&LedgerIndex::new(&node.view()), (member, product.clone(), lot.clone()))?;
+        totals.add(&index, (member, product.clone(), lot.clone()))?;
     }
-    packs.dispensed = packs.dispensed.saturating_sub(totals.from_serials);
+    let split = split_boxes::merge(&index, (member, scope), packs, &mut totals)?;
     let [returned, destroyed, other, dispensed] = totals.removed;
     let mut counts = RecallCounts {
         on_hand: u64::try_from(totals.on_hand).unwrap_or(0),
@@ -228,7 +231,7 @@ fn count_without_serials(
     if counts.returned > 0 {
         counts.split_returns(surplus::counted(node, member, scope)?);
     }
-    Ok(counts)
+    Ok((counts, split))
 }
 
 /// Maximum number of packs in one report.

@@ -16,6 +16,7 @@ pub mod responses;
 pub mod review;
 pub(crate) mod selection;
 pub mod single;
+mod split_boxes;
 mod surplus;
 mod unidentified;
 pub mod unseen;

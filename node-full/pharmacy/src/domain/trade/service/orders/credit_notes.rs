@@ -2,16 +2,21 @@
 //!
 //! A credit note is a `sale` step whose document has its number in `credit_note`. It has no `number`, so that an earlier
 //! release does not read it as another invoice.
+//!
+//! An opened pack that comes back is taken off whole, as on the order. A [`Deduction`] keeps the price of its missing units.
 
 use super::{
     Order, OrderRole,
-    document::OrderDocument,
+    deduction::{self, Deduction},
     find,
     index::Orders,
     invoices::{self, CREDIT_NOTE, Invoice},
-    product_key_text, view,
+    opened_returns::Lacking,
+    product_key_text,
+    tally::Tally,
+    view,
 };
-use crate::domain::trade::types::orders::{CreditNoteList, NewInvoice, NewOrderLine, OrderInvoice};
+use crate::domain::trade::types::orders::{CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine};
 use medproof_basics::code::Code;
 use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
@@ -20,6 +25,7 @@ use medproof_platform::{
     submit::{Submitter, call::MemberRequest},
 };
 use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Issues a credit note as the seller of the order with this number or ID.
 pub async fn create(
@@ -27,45 +33,133 @@ pub async fn create(
     call: &MemberRequest<'_>,
     name: &str,
     new: &NewInvoice,
-) -> Result<OrderInvoice, Problem> {
-    invoices::issue(submitter, call, (name, CREDIT_NOTE), |orders, order| document(orders, order, new)).await
+) -> Result<CreditNote, Problem> {
+    let note = invoices::issue(submitter, call, (name, CREDIT_NOTE), |orders, order| document(orders, order, new));
+    describe(note.await?).ok_or_else(|| Problem::new(Code::NodeIndex))
 }
 
 /// Lists the credit notes of the member's purchase or sale with this number or ID.
 pub fn list(node: &Node, member: MemberId, name: &str) -> Result<CreditNoteList, Problem> {
     let orders = &Orders::read(node)?;
-    let head = find(orders, member, name, OrderRole::Either)?;
-    let describe = |all: Vec<Invoice>| all.into_iter().filter_map(invoices::describe).collect();
-    let notes = invoices::read(orders, &head, CREDIT_NOTE)?;
+    let order = Order::load(orders, find(orders, member, name, OrderRole::Either)?)?;
+    let notes = invoices::read(orders, &order.head, CREDIT_NOTE)?;
+    let net = invoices::net(orders, &order.head)?;
+    let is_known = !order.head.sales.is_empty() && invoices::require_documents(&order, &net).is_ok();
+    let due = is_known.then(|| Credit::new(orders, &order)?.for_returns()).transpose()?;
     Ok(CreditNoteList {
         missing: notes.iter().filter(|it| it.lines.is_none()).count(),
-        credit_notes: describe(notes),
-        net_invoices: describe(invoices::net(orders, &head)?),
+        credit_notes: notes.into_iter().filter_map(describe).collect(),
+        net_invoices: net.into_iter().filter_map(invoices::describe).collect(),
+        due: due.filter(|it| !it.is_empty()).map(|it| DueCredit {
+            total: deduction::total(&it.lines, &it.deductions, order.currency()),
+            loose_units: it.deductions.iter().map(|it| it.describe(order.currency())).collect(),
+            lines: it.lines,
+        }),
     })
+}
+
+fn describe(mut note: Invoice) -> Option<CreditNote> {
+    let deductions = note.deductions.take();
+    let mut document = invoices::describe(note)?;
+    let currency = document.currency.as_deref();
+    document.total = deductions.as_ref().and_then(|it| deduction::total(&document.lines, it, currency));
+    let loose_units = deductions.iter().flatten().map(|it| it.describe(currency)).collect();
+    Some(CreditNote { document, loose_units })
 }
 
 /// Validates a new credit note, and gives its lines the prices at which they were billed.
 fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, Problem> {
-    let mut open = invoices::net(orders, &order.head)?;
-    let progress = view::describe(orders, order)?;
-    let lines = new.lines.clone().unwrap_or_else(|| invoices::differences(&progress.lines, &open, -1));
-    invoices::require_documents(order, &open)?;
-    if lines.is_empty() && new.lines.is_none() {
+    let credit = Credit::new(orders, order)?;
+    let credit = match new.lines.clone() {
+        Some(lines) => credit.for_lines(invoices::checked_lines(orders, order, lines)?)?,
+        None => credit.for_returns()?,
+    };
+    if credit.is_empty() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.credit-nothing"));
     }
-    let OrderDocument { number, currency, lines, .. } =
-        invoices::checked(orders, order, (&new.number, progress.currency), lines)?;
-    let mut credited = Vec::new();
-    for line in lines {
-        let line =
-            NewOrderLine { product: product_key_text(&orders.index(), order.head.buyer, &line.product)?, ..line };
-        let count = open.len();
-        let taken = invoices::take(&mut open, count, &line);
+    let number = invoices::checked_number(orders, order, &new.number)?;
+    let Credit { lines, deductions, .. } = credit;
+    Ok(json!({ CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions }))
+}
+
+/// A credit note that is being drawn up.
+struct Credit<'a> {
+    orders: &'a Orders,
+    order: &'a Order,
+    /// The invoices without the credited packs, including those of this note.
+    open: Vec<Invoice>,
+    /// The deductions of earlier notes that are still in force, by product.
+    earlier: BTreeMap<String, Deduction>,
+    lines: Vec<NewOrderLine>,
+    deductions: Vec<Deduction>,
+}
+
+impl<'a> Credit<'a> {
+    fn new(orders: &'a Orders, order: &'a Order) -> Result<Self, Problem> {
+        let open = invoices::net(orders, &order.head)?;
+        invoices::require_documents(order, &open)?;
+        let notes = invoices::read(orders, &order.head, CREDIT_NOTE)?.into_iter();
+        let mut earlier = BTreeMap::new();
+        for deduction in notes.filter_map(|it| it.deductions).flatten() {
+            earlier.insert(product_key_text(&orders.index(), order.head.buyer, &deduction.product)?, deduction);
+        }
+        earlier.retain(|_, it| it.after > 0);
+        Ok(Self { orders, order, open, earlier, lines: Vec::new(), deductions: Vec::new() })
+    }
+
+    const fn is_empty(&self) -> bool {
+        self.lines.is_empty() && self.deductions.is_empty()
+    }
+
+    /// Credits the invoiced goods that have come back, down to single units.
+    fn for_returns(mut self) -> Result<Self, Problem> {
+        let index = &self.orders.index();
+        let tally = Tally::of(self.orders, self.order)?;
+        for line in invoices::differences(&view::lines(index, self.order, &tally)?, &self.open, -1) {
+            self.take(&line)?;
+        }
+        let lacking = tally.lacking_units(index, self.order.head.buyer)?;
+        for product in BTreeSet::from_iter(lacking.keys().chain(self.earlier.keys())) {
+            self.deductions.extend(self.deduct(product, lacking.get(product).copied()));
+        }
+        Ok(self)
+    }
+
+    /// Brings a product's deduction up to date. It grows only by what this note's packs are worth.
+    fn deduct(&self, product: &str, lacking: Option<Lacking>) -> Option<Deduction> {
+        let taken = || self.lines.iter().filter(|it| it.product == product);
+        let last = self.earlier.get(product).cloned().or_else(|| {
+            let price = taken().min_by_key(|it| invoices::price_of(it))?.price.clone();
+            Some(Deduction { product: product.into(), pack_size: lacking?.size, price, before: 0, after: 0 })
+        })?;
+        let packs: u64 = taken().map(|it| u64::from(it.quantity.get())).sum();
+        let limit = u64::from(last.after) + packs * u64::from(last.pack_size.get());
+        last.changed_to(lacking.map_or(0, |it| it.in_packs_of(last.pack_size)).min(limit))
+    }
+
+    /// Credits whole packs. A line that cancels everything billed at its price also ends the deduction at that price.
+    fn for_lines(mut self, lines: Vec<NewOrderLine>) -> Result<Self, Problem> {
+        for line in lines {
+            let product = product_key_text(&self.orders.index(), self.order.head.buyer, &line.product)?;
+            let line = NewOrderLine { product, ..line };
+            self.take(&line)?;
+            let price = invoices::price_of(&line);
+            let mut billed = self.open.iter().flat_map(|it| it.lines.iter().flatten());
+            let is_cancelled = !billed.any(|it| it.product == line.product && invoices::price_of(it) == price);
+            let earlier = self.earlier.get(&line.product).filter(|it| price.is_some() && it.exact_price() == price);
+            self.deductions.extend(earlier.filter(|_| is_cancelled).and_then(|it| it.changed_to(0)));
+        }
+        Ok(self)
+    }
+
+    fn take(&mut self, line: &NewOrderLine) -> Result<(), Problem> {
+        let count = self.open.len();
+        let taken = invoices::take(&mut self.open, count, line);
         let packs: u32 = taken.iter().map(|it| it.quantity.get()).sum();
         if packs < line.quantity.get() {
             return Err(invalid::value("lines", &line.product, "invalid.credit-excess").with("expected", packs));
         }
-        credited.extend(taken);
+        self.lines.extend(taken);
+        Ok(())
     }
-    Ok(json!({ CREDIT_NOTE: number, "currency": currency, "lines": credited }))
 }

@@ -110,7 +110,7 @@ fn limited_text(name: &str, value: &str, max_chars: usize) -> Result<String, Pro
     Ok(value.to_owned())
 }
 
-fn number(text: &str) -> Result<String, Problem> {
+pub(super) fn number(text: &str) -> Result<String, Problem> {
     limited_text("number", text, MAX_NUMBER_CHARS)
 }
 

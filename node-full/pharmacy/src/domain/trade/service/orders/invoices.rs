@@ -2,7 +2,8 @@
 
 use super::{
     Order, OrderRole,
-    document::{OrderDocument, total},
+    deduction::{self, Deduction},
+    document::{self, OrderDocument, total},
     find,
     index::{OrderHead, Orders},
     lock,
@@ -37,6 +38,8 @@ pub(crate) struct Invoice {
     pub(crate) currency: Option<String>,
     /// The lines with canonical product codes: `None` without the document, and empty if they are unreadable.
     pub(crate) lines: Option<Vec<NewOrderLine>>,
+    /// A credit note's deductions; `None` if they are unreadable.
+    pub(crate) deductions: Option<Vec<Deduction>>,
 }
 
 /// Issues an invoice as the seller of the order with this number or ID.
@@ -46,7 +49,8 @@ pub async fn create(
     name: &str,
     new: &NewInvoice,
 ) -> Result<OrderInvoice, Problem> {
-    issue(submitter, call, (name, INVOICE), |orders, order| Ok(json!(document(orders, order, new)?))).await
+    let invoice = issue(submitter, call, (name, INVOICE), |orders, order| Ok(json!(document(orders, order, new)?)));
+    describe(invoice.await?).ok_or_else(|| Problem::new(Code::NodeIndex))
 }
 
 /// Sends an invoice or a credit note, unless an earlier attempt has. `field` says which.
@@ -55,7 +59,7 @@ pub(super) async fn issue(
     call: &MemberRequest<'_>,
     (name, field): (&str, &str),
     document: impl FnOnce(&Orders, &Order) -> Result<Value, Problem>,
-) -> Result<OrderInvoice, Problem> {
+) -> Result<Invoice, Problem> {
     let (seller, id) = (call.caller.member, step_id(b"medproof invoice", call)?);
     let _guard = lock(submitter.node, seller).await?;
     let orders = &block_in_place(|| Orders::read(submitter.node))?;
@@ -70,11 +74,7 @@ pub(super) async fn issue(
     }
     let orders = &block_in_place(|| Orders::read(submitter.node))?;
     let invoices = block_in_place(|| read(orders, &Order::with_id(orders, id)?.head, field))?;
-    invoices
-        .into_iter()
-        .find(|invoice| invoice.id == id)
-        .and_then(describe)
-        .ok_or_else(|| Problem::new(Code::NodeIndex))
+    invoices.into_iter().find(|invoice| invoice.id == id).ok_or_else(|| Problem::new(Code::NodeIndex))
 }
 
 /// Lists the invoices of the member's purchase or sale with this number or ID.
@@ -100,7 +100,6 @@ pub(super) fn net(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>, Pro
 /// Takes the packs of `line` off the newest of the first `count` invoices, and returns them with their prices. A line with a
 /// price takes only packs of that price.
 pub(super) fn take(invoices: &mut Vec<Invoice>, count: usize, line: &NewOrderLine) -> Vec<NewOrderLine> {
-    let price = |it: &NewOrderLine| it.price.as_deref().and_then(Money::parse).and_then(Money::ten_thousandths);
     let mut wanted = line.quantity.get();
     let mut taken = Vec::new();
     for at in (0..count).rev() {
@@ -108,7 +107,8 @@ pub(super) fn take(invoices: &mut Vec<Invoice>, count: usize, line: &NewOrderLin
             continue;
         };
         lines.retain_mut(|billed| {
-            let is_same = billed.product == line.product && (line.price.is_none() || price(billed) == price(line));
+            let is_same =
+                billed.product == line.product && (line.price.is_none() || price_of(billed) == price_of(line));
             let Some(quantity) = NonZeroU32::new(wanted.min(billed.quantity.get())).filter(|_| is_same) else {
                 return true;
             };
@@ -121,6 +121,11 @@ pub(super) fn take(invoices: &mut Vec<Invoice>, count: usize, line: &NewOrderLin
         }
     }
     taken
+}
+
+/// Returns a line's price in ten-thousandths.
+pub(super) fn price_of(line: &NewOrderLine) -> Option<i64> {
+    Money::parse(line.price.as_deref()?)?.ten_thousandths()
 }
 
 /// Reads an order's invoices or credit notes, oldest first. A `sale` step whose document is missing may be one, so it is
@@ -141,13 +146,15 @@ pub(super) fn read(orders: &Orders, head: &OrderHead, field: &str) -> Result<Vec
             line.product = product_key_text(&orders.index(), head.buyer, &line.product)?;
         }
         let number = number.unwrap_or_else(|| short_id(sale.id));
-        invoices.push(Invoice { id: sale.id, number, day: sale.day, currency, lines });
+        let deductions = stored.as_ref().and_then(|it| it.get(deduction::FIELD));
+        let deductions = deductions.map_or(Some(Vec::new()), |it| serde_json::from_value(it.clone()).ok());
+        invoices.push(Invoice { id: sale.id, number, day: sale.day, currency, lines, deductions });
     }
     Ok(invoices)
 }
 
 pub(super) fn describe(invoice: Invoice) -> Option<OrderInvoice> {
-    let Invoice { id, number, day, currency, lines } = invoice;
+    let Invoice { id, number, day, currency, lines, .. } = invoice;
     let lines = lines?;
     let total = total(&lines, currency.as_deref()).map(|total| total.to_string());
     Some(OrderInvoice { id: to_hex(&id.0), number, day: format_day(day), currency, total, lines })
@@ -166,13 +173,14 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDoc
     if lines.is_empty() && new.lines.is_none() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-nothing"));
     }
-    let mut document = checked(orders, order, (&new.number, progress.currency), lines)?;
+    let mut lines = checked_lines(orders, order, lines)?;
+    let number = Some(checked_number(orders, order, &new.number)?);
     let prices: HashMap<_, _> = progress.lines.into_iter().map(|line| (line.product, line.price)).collect();
-    for line in document.lines.iter_mut().filter(|line| line.price.is_none()) {
+    for line in lines.iter_mut().filter(|line| line.price.is_none()) {
         let product = product_key_text(&orders.index(), order.head.buyer, &line.product)?;
         line.price = prices.get(&product).cloned().flatten();
     }
-    Ok(document)
+    Ok(OrderDocument { number, currency: progress.currency, delivery_date: None, lines })
 }
 
 /// Fails unless this node can read the order and all its invoices.
@@ -183,22 +191,26 @@ pub(super) fn require_documents(order: &Order, invoices: &[Invoice]) -> Result<(
     Ok(())
 }
 
-/// Validates the number and the lines of an invoice or a credit note.
-pub(super) fn checked(
+/// Validates the lines of an invoice or a credit note.
+pub(super) fn checked_lines(
     orders: &Orders,
     order: &Order,
-    (number, currency): (&str, Option<String>),
     lines: Vec<NewOrderLine>,
-) -> Result<OrderDocument, Problem> {
-    let supplier = order.supplier.clone();
-    let fields = NewOrder { number: Some(number.into()), supplier, currency, delivery_date: None, lines };
-    let document = OrderDocument::new(&orders.index(), order.head.buyer, &fields)?;
+) -> Result<Vec<NewOrderLine>, Problem> {
+    let currency = order.currency().map(str::to_owned);
+    let fields = NewOrder { number: None, supplier: order.supplier.clone(), currency, delivery_date: None, lines };
+    Ok(OrderDocument::new(&orders.index(), order.head.buyer, &fields)?.lines)
+}
+
+/// Validates the number of a new invoice or credit note.
+pub(super) fn checked_number(orders: &Orders, order: &Order, number: &str) -> Result<String, Problem> {
+    let number = document::number(number)?;
     for field in [INVOICE, CREDIT_NOTE] {
-        if read(orders, &order.head, field)?.iter().any(|it| it.number.to_uppercase() == number.trim().to_uppercase()) {
-            return Err(invalid::value("number", number.trim(), "invalid.invoice-number"));
+        if read(orders, &order.head, field)?.iter().any(|it| it.number.to_uppercase() == number.to_uppercase()) {
+            return Err(invalid::value("number", &number, "invalid.invoice-number"));
         }
     }
-    Ok(document)
+    Ok(number)
 }
 
 /// Lists the packs that were shipped, not returned, and not yet invoiced. With the sign -1, lists those invoiced beyond that.

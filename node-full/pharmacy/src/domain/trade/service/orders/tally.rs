@@ -8,7 +8,7 @@ use super::{
     document::text_field,
     index::{Orders, RETURNS},
     movement_reader::{LoggedEvent, MovementReader},
-    opened_returns::{self, OpenedReturn},
+    opened_returns::{self, Lacking, OpenedReturn},
     product_key,
     statement::Statement,
     store,
@@ -35,6 +35,8 @@ pub(super) struct Tally {
     /// The packs that are in transit (false) or received (true).
     packs: HashMap<PackId, bool>,
     returned: Vec<PackId>,
+    /// The log index of each return of a pack with a serial, to the seller or as a recorded box.
+    return_events: Vec<(PackId, LeafIndex)>,
     /// The returned packs that the seller has not received.
     pub(super) returning: Vec<PackId>,
     /// The statements of an order between members.
@@ -63,6 +65,8 @@ pub(super) struct Progress {
     pub(super) counted_returning: u64,
     /// The packs that came on the ledger and went back by count, because patients had returned them.
     returned_by_count: u64,
+    /// The opened packs that went back in two parts, on the ledger and by count. `returned` has each once.
+    rejoined: u64,
 }
 
 impl Tally {
@@ -105,6 +109,27 @@ impl Tally {
     /// Lists the batches whose counted returns include an opened pack.
     pub(super) fn opened_returns(&self) -> Result<Vec<OpenedReturn<'_>>, Problem> {
         opened_returns::compare(&self.seller, &self.buyer, &self.removed)
+    }
+
+    /// Sums the units that the returned packs lack, by the text of their [`product_key`].
+    pub(super) fn lacking_units(
+        &self,
+        index: &LedgerIndex<'_>,
+        buyer: MemberId,
+    ) -> Result<BTreeMap<String, Lacking>, Problem> {
+        // Without the buyer's receipts, the seller's own figures say what has come back.
+        let statement = if self.bookings.is_empty() { &self.seller } else { &self.buyer };
+        let mut sums = BTreeMap::<ProductCode, Lacking>::new();
+        for (code, part) in opened_returns::lacking(index, statement, &self.return_events)? {
+            let key = product_key(index, buyer, &statement.as_ordered(&code)?)?;
+            sums.entry(key).and_modify(|sum| sum.units += part.in_packs_of(sum.size)).or_insert(part);
+        }
+        for (key, progress) in self.progress(index, buyer, &|_| false)? {
+            if let Some(sum) = sums.get_mut(&key) {
+                sum.units = sum.units.saturating_sub(progress.rejoined * u64::from(sum.size.get()));
+            }
+        }
+        Ok(sums.into_iter().map(|(key, sum)| (names::product_text(&key), sum)).collect())
     }
 
     /// Lists the packs from which patients have had something, each with its batch.
@@ -206,6 +231,7 @@ impl Tally {
                     opened_returns::packs_counted_twice(index, &self.returned, batch)?.min(it.returned_by_count);
                 it.returned = it.returned.saturating_sub(twice);
                 it.returned_by_count -= twice;
+                it.rejoined += twice;
             }
         }
         counts.values_mut().for_each(|it| it.received = it.received.saturating_sub(it.returned_by_count));
@@ -331,6 +357,7 @@ impl Tally {
                     self.packs.insert(pack, true);
                 } else {
                     self.packs.remove(&pack);
+                    self.return_events.push((pack.clone(), event.position));
                     self.returned.push(pack);
                 }
             }
@@ -367,6 +394,7 @@ impl Tally {
                 let Some(receipt) = open.iter().position(|after| *after < position.0) else { continue };
                 open.swap_remove(receipt);
                 self.removed.push((pack.clone(), is_return));
+                self.return_events.extend(is_return.then(|| (pack.clone(), position)));
             }
         }
         Ok(())

@@ -1,0 +1,85 @@
+//! Counts a box once although a member has it in two parts: the pack with its serial, and the units that a patient has
+//! brought back from it, which are counted stock.
+//!
+//! The box counts as the part that is still in stock, so nothing that must be collected drops out of the figures.
+
+use super::{figures::Scope, journeys::Journeys};
+use crate::{
+    domain::{
+        pack_history::{HistoryReader, has_loose_returns},
+        stock::counted::service::totals::PackTotals,
+    },
+    workflows::recalls::types::progress::RecallCounts,
+};
+use medproof_basics::error::Result;
+use medproof_core::{identity::MemberId, leaf::State};
+use medproof_ledger::index::{LedgerIndex, StockStatus};
+use medproof_rules::ItemId;
+
+/// The packs of a member from which its returned units can be.
+#[derive(Default)]
+struct Origins {
+    packs: RecallCounts,
+    /// The units that they have room for.
+    room: u64,
+}
+
+/// Takes the boxes that count twice off `packs` or `totals`. Returns the number of those that are in stock twice.
+pub(super) fn merge(
+    index: &LedgerIndex<'_>,
+    (member, scope): (MemberId, &Scope),
+    packs: &mut RecallCounts,
+    totals: &mut PackTotals,
+) -> Result<u64> {
+    let returned = totals.from_serials;
+    if returned.packs == 0 {
+        return Ok(0);
+    }
+    let Origins { packs: origins, room } = origins(index, member, scope)?;
+    let mut twice = returned.packs.min((room + returned.lacking) / returned.size);
+    for (column, count) in [
+        (&mut packs.dispensed, origins.dispensed),
+        (&mut packs.other, origins.other),
+        (&mut packs.destroyed, origins.destroyed),
+        (&mut packs.returned, origins.returned),
+    ] {
+        let merged = twice.min(count).min(*column);
+        *column -= merged;
+        twice -= merged;
+    }
+    Ok(totals.remove_returned(twice.min(origins.on_hand + origins.quarantined)))
+}
+
+fn origins(index: &LedgerIndex<'_>, member: MemberId, scope: &Scope) -> Result<Origins> {
+    let mut journeys = Journeys::new(index);
+    let mut histories = HistoryReader::new(index);
+    let mut found = Origins::default();
+    for (product, lots) in &scope.batches {
+        index.each_pack(product, lots, |path, leaf| {
+            if leaf.state == State::Active.into() || leaf.is_taken_back() {
+                return Ok(());
+            }
+            let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else { return Ok(()) };
+            let standing = index.pack_standing(path, leaf)?;
+            let is_held = standing.holder == member;
+            if standing.status == StockStatus::Dispensed && !has_loose_returns(index.view(), &pack)? && is_held {
+                return Ok(());
+            }
+            let journey = journeys.read(path)?;
+            if !is_held && !journey.returned_by.contains(&member) {
+                return Ok(());
+            }
+            let history = histories.read(&pack)?;
+            // Only a dispensing member knows what its patients have brought back.
+            let units =
+                history.dispensings.iter().map(|it| if it.head.member == member { it.returned } else { it.amount });
+            let room = units.map(u64::from).sum::<u64>().min(history.taken.into());
+            if room > 0 {
+                found.room += room;
+                *(if is_held { found.packs.column(standing, &journey) } else { &mut found.packs.returned }) += 1;
+            }
+            Ok(())
+        })?;
+    }
+    Ok(found)
+}
