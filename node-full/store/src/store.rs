@@ -16,6 +16,7 @@ use crate::{
     remote::RemoteSources,
     rows::{self, RowWrite},
     sealed::{FileHeader, StoreKey},
+    sizes::{self, TableSize},
     tables,
     tip::{check_newest, check_tip},
     tree::{self, StagedChanges},
@@ -247,6 +248,11 @@ impl Store {
     /// Returns the size of the store file in bytes, without the write-ahead log.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
         Ok(self.shared.engine.disk.len_bytes()?)
+    }
+
+    /// Measures each table in the store file. This reads the whole file.
+    pub fn table_sizes(&self) -> Result<Vec<TableSize>, StoreError> {
+        sizes::measure(&self.view().layers().file)
     }
 
     /// Returns the number of rows that have been looked up or scanned since the store was opened.

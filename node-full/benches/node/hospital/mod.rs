@@ -1,5 +1,6 @@
 //! Measures a hospital's daily work at two sizes of its history, the second ten times the first.
 
+mod disk;
 pub(crate) mod soak;
 mod throughput;
 mod workload;
@@ -14,9 +15,7 @@ use crate::{
 use medproof_basics::{config::RecordsConfig, folder::DataFolder};
 use serde_json::{Value, json};
 use std::{
-    fs,
     net::SocketAddr,
-    os::unix::fs::MetadataExt,
     sync::{
         atomic::{AtomicU64, Ordering},
         mpsc::{self, RecvTimeoutError},
@@ -90,8 +89,7 @@ impl Site<'_> {
         results.add("dispensings with all the other work", rate, PerformanceTarget::None, Some(timing));
         results.add("peak memory meanwhile", (node.peak_mib(), "MiB"), PerformanceTarget::AtMost(512.0), None);
         node.stop();
-        let kb = fs::metadata(self.folder.store()).unwrap().blocks() as f64 * 0.512 / to as f64;
-        results.add("disk for each dispensing", (kb, "KB"), PerformanceTarget::None, None);
+        disk::measure(&self.folder, to, results);
     }
 
     /// Waits until the node has worked off its commitments and projections.
