@@ -65,6 +65,7 @@ mod value;
 mod workbook;
 mod write;
 mod xls;
+mod xlsx_writer;
 
 pub use batch_text::{BatchPart, BatchText, read_batch_text};
 pub use catalogue::{CatalogueField, CatalogueOptions, CatalogueRow, ParsedCatalogue, ndc_base_gtin, read_catalogue};
@@ -91,7 +92,7 @@ pub use stock::ListedQuantity;
 pub use terms::{ListedPrice, ListedTerms, own_product, plain_price};
 pub use uploaded::{UploadField, UploadedCode, UploadedList, uploaded_codes, uploaded_list};
 pub use value::{product_code, product_text};
-pub use write::{CellValue, ListFileFormat, write};
+pub use write::{CellValue, ListFileFormat, ListWriter, write};
 
 use cell::RawTable;
 use columns::{ColumnLayout, Purpose};

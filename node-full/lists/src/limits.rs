@@ -62,4 +62,7 @@ impl TableLimits {
         cells: 7_600_000,
         text_bytes: 128 << 20,
     };
+
+    /// The limits of a month's uploaded trace codes, with room for 400,000 rows of 19 columns.
+    pub(crate) const UPLOADED: Self = Self { rows: MAX_WORKBOOK_ROWS, ..Self::CATALOGUE };
 }

@@ -107,7 +107,7 @@ struct Layout<'a> {
 /// Reads every visible sheet, or the one that `options` names. Each of `choices` is `FIELD=COLUMN`.
 pub fn uploaded_list(bytes: &[u8], options: &ListReadOptions, choices: &[&str]) -> Result<UploadedList> {
     let sheets =
-        tables(bytes, options.sheet.as_deref().map_or(SheetChoice::All, SheetChoice::Named), TableLimits::LIST)?;
+        tables(bytes, options.sheet.as_deref().map_or(SheetChoice::All, SheetChoice::Named), TableLimits::UPLOADED)?;
     let mut layouts: Vec<_> = sheets.iter().filter_map(|sheet| Some((sheet, Layout::find(&sheet.records)?))).collect();
     require(choices.len(), MAX_COLUMNS)?;
     for choice in choices {

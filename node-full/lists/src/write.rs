@@ -5,10 +5,11 @@ use crate::{
     cell::escape_formula,
     date::format_day,
     error::{Code, ListError, Result},
+    xlsx_writer::XlsxWriter,
 };
 use csv::{Terminator, WriterBuilder};
 use medproof_core::identity::Day;
-use rust_xlsxwriter::{ExcelDateTime, Format as Style, Workbook, Worksheet, XlsxError};
+use std::{error::Error, mem};
 
 /// An output file format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +33,15 @@ pub enum CellValue {
     Day(Day),
 }
 
+/// A writer that returns a file in parts, so that neither its rows nor its bytes have to fit in memory.
+pub struct ListWriter(Encoder);
+
+enum Encoder {
+    /// The bytes that have not been returned yet.
+    Csv(Vec<u8>),
+    Xlsx(Box<XlsxWriter>),
+}
+
 impl ListFileFormat {
     /// Returns the format for a file name's extension.
     pub fn of_name(name: &str) -> Option<Self> {
@@ -44,79 +54,60 @@ impl ListFileFormat {
     }
 }
 
-/// Encodes headings and rows as a file.
-pub fn write(format: ListFileFormat, headings: &[&str], rows: &[Vec<CellValue>]) -> Result<Vec<u8>> {
-    match format {
-        ListFileFormat::Csv => {
-            separated(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause))
+impl ListWriter {
+    /// Starts a file. `sample` has some of its rows, which only decide the widths of a workbook's columns.
+    pub fn new(format: ListFileFormat, headings: &[&str], sample: &[Vec<CellValue>]) -> Result<Self> {
+        let encoder = match format {
+            ListFileFormat::Csv => separated("\u{feff}".into(), [headings]).map(Encoder::Csv).map_err(failed)?,
+            ListFileFormat::Xlsx => Encoder::Xlsx(Box::new(XlsxWriter::new(headings, sample).map_err(failed)?)),
+        };
+        Ok(Self(encoder))
+    }
+
+    /// Adds rows, and returns the file's next bytes. Fails if a workbook would get more rows than Excel can open.
+    pub fn add(&mut self, rows: &[Vec<CellValue>]) -> Result<Vec<u8>> {
+        match &mut self.0 {
+            Encoder::Csv(start) => {
+                separated(mem::take(start), rows.iter().map(|row| row.iter().map(csv_field))).map_err(failed)
+            }
+            Encoder::Xlsx(writer) => writer.add(rows).map_err(failed),
         }
-        ListFileFormat::Xlsx => {
-            workbook(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause))
+    }
+
+    /// Returns the file's last bytes.
+    pub fn finish(self) -> Result<Vec<u8>> {
+        match self.0 {
+            Encoder::Csv(rest) => Ok(rest),
+            Encoder::Xlsx(writer) => writer.finish().map_err(failed),
         }
     }
 }
 
-fn separated(headings: &[&str], rows: &[Vec<CellValue>]) -> csv::Result<Vec<u8>> {
-    let bytes = "\u{feff}".as_bytes().to_vec();
-    let mut writer = WriterBuilder::new().terminator(Terminator::CRLF).flexible(true).from_writer(bytes);
-    writer.write_record(headings)?;
-    for row in rows {
-        writer.write_record(row.iter().map(|value| match value {
-            CellValue::Text(text) => escape_formula(text),
-            CellValue::Number(number) => number.to_string(),
-            CellValue::Day(day) => format_day(*day),
-        }))?;
-    }
+/// Encodes headings and rows as a file.
+pub fn write(format: ListFileFormat, headings: &[&str], rows: &[Vec<CellValue>]) -> Result<Vec<u8>> {
+    let mut writer = ListWriter::new(format, headings, rows)?;
+    let mut bytes = writer.add(rows)?;
+    bytes.extend(writer.finish()?);
+    Ok(bytes)
+}
+
+fn separated<R>(start: Vec<u8>, records: impl IntoIterator<Item = R>) -> csv::Result<Vec<u8>>
+where
+    R: IntoIterator<Item: AsRef<[u8]>>,
+{
+    let mut writer = WriterBuilder::new().terminator(Terminator::CRLF).flexible(true).from_writer(start);
+    records.into_iter().try_for_each(|record| writer.write_record(record))?;
     writer.into_inner().map_err(|cause| cause.into_error().into())
 }
 
-fn workbook(headings: &[&str], rows: &[Vec<CellValue>]) -> std::result::Result<Vec<u8>, XlsxError> {
-    let mut workbook = Workbook::new();
-    let sheet = workbook.add_worksheet();
-    let (text, day) = (Style::new().set_num_format("@"), Style::new().set_num_format("yyyy-mm-dd"));
-    let bold = Style::new().set_bold();
-    for (heading, column) in headings.iter().zip(0..) {
-        sheet.write_string_with_format(0, column, *heading, &bold)?;
-        let widest = rows.iter().take(SAMPLE_ROWS).filter_map(|row| row.get(usize::from(column))).map(width).max();
-        sheet.set_column_width(column, widest.unwrap_or_default().max(heading.chars().count()).min(60) as f64 + 2.0)?;
-    }
-    sheet.set_freeze_panes(1, 0)?;
-    for (row, number) in rows.iter().zip(1..) {
-        for (value, column) in row.iter().zip(0..) {
-            put(sheet, (number, column), value, (&text, &day))?;
-        }
-    }
-    workbook.save_to_buffer()
-}
-
-fn put(
-    sheet: &mut Worksheet,
-    (row, column): (u32, u16),
-    value: &CellValue,
-    (text_style, day_style): (&Style, &Style),
-) -> std::result::Result<(), XlsxError> {
+fn csv_field(value: &CellValue) -> String {
     match value {
-        CellValue::Text(text) if text.is_empty() => return Ok(()),
-        CellValue::Text(text) => sheet.write_string_with_format(row, column, text, text_style)?,
-        CellValue::Number(number) => sheet.write_number(row, column, *number)?,
-        CellValue::Day(day) => {
-            let date = ExcelDateTime::from_serial_datetime(f64::from(day.0) + DAYS_BEFORE_1970)?;
-            sheet.write_datetime_with_format(row, column, &date, day_style)?
-        }
-    };
-    Ok(())
-}
-
-/// Estimates a value's display width, in characters.
-fn width(value: &CellValue) -> usize {
-    match value {
-        CellValue::Text(text) => text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum(),
-        _ => 10,
+        CellValue::Text(text) => escape_formula(text),
+        CellValue::Number(number) => number.to_string(),
+        CellValue::Day(day) => format_day(*day),
     }
 }
 
-/// Number of rows sampled for a column's width.
-const SAMPLE_ROWS: usize = 200;
-
-/// Excel's serial number for 1970-01-01. Excel counts days from 1900 and includes the nonexistent 29 February 1900.
-const DAYS_BEFORE_1970: f64 = 25_569.0;
+fn failed(cause: impl Error) -> ListError {
+    ListError::new(Code::Write).with("cause", cause)
+}

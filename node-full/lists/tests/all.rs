@@ -14,6 +14,7 @@ mod catalogues;
 mod columns;
 mod documentation;
 mod encodings;
+mod exports;
 mod formats;
 mod months;
 mod office;

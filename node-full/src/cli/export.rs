@@ -10,7 +10,10 @@ use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_lists::ListFileFormat;
 use medproof_server::medicines::service::export;
 use serde_json::json;
-use std::path::{Path, PathBuf};
+use std::{
+    io::{self, IsTerminal},
+    path::{Path, PathBuf},
+};
 
 /// Export medicines, lots or stock as a spreadsheet.
 #[derive(Debug, Args)]
@@ -54,7 +57,12 @@ pub(super) fn save(context: &CommandContext, route: &str, query: &[(&str, &str)]
     if out.exists() {
         return Err(NodeError::new(Code::CliExists).with("path", out.display()).into());
     }
-    let bytes = NodeClient::new(context)?.get_bytes(route, &[query, &[("format", format)]].concat(), "*/*")?;
+    let progress = |len: usize| {
+        if len >= 1 << 20 && io::stderr().is_terminal() {
+            eprint!("{} MiB\r", len >> 20);
+        }
+    };
+    let bytes = NodeClient::new(context)?.download(route, &[query, &[("format", format)]].concat(), progress)?;
     folder::write_private(out, &bytes)?;
     let path = out.display().to_string();
     let message = OutputMessage::new("cli.export").with("path", &path).with("len", bytes.len());

@@ -18,8 +18,12 @@ use medproof_server::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
-use std::{sync::Arc, time::Duration};
-use ureq::{Agent, Body, RequestBuilder, http::Response, typestate::WithBody};
+use std::{io::Read, sync::Arc, time::Duration};
+use ureq::{
+    Agent, Body, RequestBuilder,
+    http::Response,
+    typestate::{WithBody, WithoutBody},
+};
 
 /// A client for the node running on this machine.
 pub(crate) struct NodeClient {
@@ -92,12 +96,27 @@ impl NodeClient {
 
     /// Sends a GET request and parses the JSON response.
     pub(crate) fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Value> {
-        read_json(&self.fetch(path, query, "application/json")?)
+        read_json(&self.get_bytes(path, query, "application/json")?)
     }
 
     /// Sends a GET request for `media_type` and returns the raw body.
     pub(crate) fn get_bytes(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
-        self.fetch(path, query, media_type)
+        self.read(self.get_builder(path, query, media_type).call())
+    }
+
+    /// Like [`Self::get_bytes`], for a file that the node writes while it sends it. `progress` gets the bytes so far.
+    pub(crate) fn download(&self, path: &str, query: &[(&str, &str)], progress: impl Fn(usize)) -> Result<Vec<u8>> {
+        let request = self.get_builder(path, query, "*/*").config().timeout_global(Some(FILE_TIMEOUT)).build();
+        let mut response = match request.call() {
+            Ok(response) if response.status().is_success() => response,
+            other => return self.read(other),
+        };
+        let mut body = response.body_mut().as_reader();
+        let mut bytes = Vec::new();
+        while (&mut body).take(1 << 20).read_to_end(&mut bytes).map_err(|cause| self.unreachable(cause.into()))? > 0 {
+            progress(bytes.len());
+        }
+        Ok(bytes)
     }
 
     /// Posts a JSON body and parses the JSON response. A state-changing request gets its own idempotency key.
@@ -110,6 +129,7 @@ impl NodeClient {
     pub(crate) fn post_file(&self, path: &str, query: &[(&str, &str)], bytes: &[u8]) -> Result<Value> {
         let request = self.agent.post(format!("{}{path}", self.api)).query_pairs(query.iter().copied());
         let request = self.with_headers(request, "application/octet-stream");
+        let request = request.config().timeout_global(Some(FILE_TIMEOUT)).build();
         read_json(&self.send(path, request, bytes)?.0)
     }
 
@@ -200,20 +220,21 @@ impl NodeClient {
         Ok((result?, location))
     }
 
-    fn fetch(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> Result<Vec<u8>> {
-        let request = self
-            .agent
+    fn get_builder(&self, path: &str, query: &[(&str, &str)], media_type: &str) -> RequestBuilder<WithoutBody> {
+        self.agent
             .get(format!("{}{path}", self.api))
             .header("authorization", format!("Bearer {}", self.token))
             .header("accept-language", self.language)
             .header("accept", media_type)
-            .query_pairs(query.iter().copied());
-        self.read(request.call())
+            .query_pairs(query.iter().copied())
+    }
+
+    fn unreachable(&self, cause: ureq::Error) -> NodeError {
+        NodeError::new(Code::CliUnreachable).with("address", &self.api).caused_by(cause)
     }
 
     fn read(&self, response: std::result::Result<Response<Body>, ureq::Error>) -> Result<Vec<u8>> {
-        let unreachable_error =
-            |cause| NodeError::new(Code::CliUnreachable).with("address", &self.api).caused_by(cause);
+        let unreachable_error = |cause| self.unreachable(cause);
         let mut response = response.map_err(unreachable_error)?;
         if let Some(names) = response.headers().get(Warning::HEADER).and_then(|value| value.to_str().ok()) {
             self.warnings.add(names);
@@ -246,5 +267,8 @@ fn to_json_bytes(body: &impl Serialize) -> Result<Vec<u8>> {
 
 /// The request timeout. It is long because one request can carry 10,000 packs.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// The timeout for sending or receiving a file, which can have a million rows.
+const FILE_TIMEOUT: Duration = Duration::from_secs(1_800);
 
 const MAX_RESPONSE_BYTES: u64 = 64 << 20;

@@ -1,7 +1,7 @@
 //! Prices, the month-end report, and the export and comparison of trace codes.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin,
+    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin, pack_code,
     prescriptions::{packs, request, with},
     region, tablets, trace_code, units,
 };
@@ -202,4 +202,31 @@ async fn each_move_has_a_transfer_slip() {
     let mut found: Vec<_> = transfers.as_array().unwrap().iter().map(summary).collect();
     found.sort_by_key(Value::to_string);
     assert_eq!(found, [json!([ward, null, 20]), json!([ward, null, 30])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pages_and_files_have_every_line_once() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = Vec::from_iter((0..504).map(|it| pack_code(&gtin(1 + it % 2), "A1", &format!("S{it}"))));
+    let line =
+        |(at, code): (usize, &String)| json!({ "code": code, "medicine": tablets(["Examplol", "Otherine"][at % 2]) });
+    staff.receive(codes.iter().enumerate().map(line).collect()).await;
+    // One event has more lines than a part of a file.
+    for event in [&codes[..1], &codes[1..502], &codes[502..503], &codes[503..]] {
+        staff.post("/v1/packs/dispense", json!(event)).await;
+    }
+    staff.post("/v1/packs/undo", json!([codes[503]])).await;
+    let all = staff.get("/v1/sales").await;
+    assert_eq!((&all["total"], all["lines"].as_array().unwrap().len()), (&json!(505), 505));
+    for (offset, most) in [(0, 1), (2, 3), (4, 2), (250, 10), (500, 10), (505, 1)] {
+        let page = staff.get(&format!("/v1/sales?offset={offset}&most={most}")).await;
+        let expected = Vec::from_iter(all["lines"].as_array().unwrap().iter().skip(offset).take(most));
+        assert_eq!([&page["lines"], &page["total"]], [&json!(expected), &all["total"]], "{offset}");
+    }
+    for format in ["csv", "xlsx"] {
+        let file = node.call("GET", &format!("/v1/sales/export?format={format}"), Some(&staff.token()), "").await;
+        let compared = staff.send_bytes("/v1/sales/compare", "application/octet-stream", file.body).await.json();
+        assert_eq!([&compared["listed"], &compared["findings"]], [&json!(505), &json!([])], "{format}");
+    }
 }

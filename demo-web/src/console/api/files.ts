@@ -21,10 +21,24 @@ export function toBase64(file: Blob): Promise<string> {
   });
 }
 
-/** Saves the response to a request as the file `name`. */
-export async function downloadFile(name: string, path: string, init: RequestInit = {}): Promise<void> {
+/** Saves the response to a request as the file `name`, unless it breaks off. `onProgress` gets the bytes so far. */
+export async function downloadFile(
+  name: string,
+  path: string,
+  init: RequestInit = {},
+  onProgress?: (bytes: number) => void,
+): Promise<void> {
   const headers = new Headers(init.headers);
   if (!headers.has("accept")) headers.set("accept", "*/*");
-  const blob = await (await request(path, { ...init, headers })).blob();
+  const response = await request(path, { ...init, headers });
+  let bytes = 0;
+  const counter = new TransformStream<Uint8Array, Uint8Array>({
+    transform: (part, next) => {
+      bytes += part.length;
+      onProgress?.(bytes);
+      next.enqueue(part);
+    },
+  });
+  const blob = await new Response(response.body?.pipeThrough(counter), response).blob();
   download(name, blob.type, blob);
 }

@@ -10,6 +10,7 @@ use axum::{
     body::Bytes,
     extract::{self, Extension, Path, RawQuery, Request, State, WebSocketUpgrade},
     handler::Handler,
+    http::Version,
     routing::{self, MethodFilter, MethodRouter},
 };
 use schemars::JsonSchema;
@@ -52,6 +53,7 @@ impl ReadsQuery for MemberContext {
 impl ReadsQuery for Bytes {}
 impl ReadsQuery for Request {}
 impl ReadsQuery for RequestContext {}
+impl ReadsQuery for Version {}
 impl ReadsQuery for State<SharedState> {}
 impl<T> ReadsQuery for Path<T> {}
 impl<T> ReadsQuery for Extension<T> {}

@@ -1,6 +1,7 @@
 //! Response helpers: content negotiation, binary messages and their JSON views.
 
 use axum::{
+    body::Body,
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
@@ -64,12 +65,12 @@ pub(crate) fn bytes(bytes: Vec<u8>, media_type: &'static str) -> Response {
 }
 
 /// Builds a response that a browser saves as a file called `name`.
-pub(crate) fn spreadsheet(content: Vec<u8>, name: &str, format: ListFileFormat) -> Response {
+pub(crate) fn spreadsheet(content: impl Into<Body>, name: &str, format: ListFileFormat) -> Response {
     let (media_type, extension) = match format {
         ListFileFormat::Csv => ("text/csv; charset=utf-8", "csv"),
         _ => (XLSX, "xlsx"),
     };
-    let mut response = bytes(content, media_type);
+    let mut response = ([(header::CONTENT_TYPE, media_type)], content.into()).into_response();
     if let Ok(value) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{extension}\"")) {
         response.headers_mut().insert(header::CONTENT_DISPOSITION, value);
     }

@@ -11,20 +11,23 @@ use crate::{
     inventory::handlers::stats::BalanceParams,
 };
 use axum::{
-    body::Bytes,
+    body::{Body, Bytes},
     extract::State,
-    http::StatusCode,
+    http::{StatusCode, Version},
     response::{IntoResponse, Response},
 };
+use futures_util::stream;
+use medproof_basics::code::Code;
 use medproof_lists::ListReadOptions;
 use medproof_pharmacy::{
     domain::prices::{costs, selling},
-    queries::sales::{comparison, dispensings, export, value},
+    queries::sales::{comparison, dispensings, export::SalesExport, value},
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tokio::task::block_in_place;
+use std::{io, iter};
+use tokio::{sync::Semaphore, task::block_in_place};
 
 type HandlerResult = Result<Response, Problem>;
 
@@ -79,16 +82,31 @@ pub(crate) async fn list(
     Ok(response::json(&block_in_place(|| dispensings::list(&app.node, &app.records, member, &query))?))
 }
 
-/// Returns a period's dispensings as a file.
+/// Sends a period's dispensings as a file, while it is written. A later error breaks the connection off.
 pub(crate) async fn export(
     State(app): State<SharedState>,
     context: RequestContext,
+    version: Version,
     period: Query<PeriodParams>,
     format: Query<FormatParams>,
 ) -> HandlerResult {
     let (caller, period, format) = (context.caller()?, period.checked(&app.node)?, format.checked()?);
-    let bytes = block_in_place(|| export::file((&app.node, &app.records), caller, period, (context.language, format)))?;
-    Ok(response::spreadsheet(bytes, "dispensings", format))
+    let permit = EXPORTS.try_acquire().map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(10))?;
+    let stores = (&*app.node, &*app.records);
+    let mut export = block_in_place(|| SalesExport::start(stores, caller, period, (context.language, format)))?;
+    // HTTP/1.0 has no chunks, so a proxy that uses it would take a part of the file for all of it.
+    if version < Version::HTTP_11 {
+        return Ok(response::spreadsheet(block_in_place(|| export.into_bytes(stores))?, "dispensings", format));
+    }
+    let parts = iter::from_fn(move || {
+        let _permit = &permit;
+        let part = block_in_place(|| export.next_part((&app.node, &app.records))).map_err(|problem| {
+            tracing::error!(code = problem.code(), "an export was broken off");
+            io::Error::other(problem.code().to_owned())
+        });
+        part.transpose()
+    });
+    Ok(response::spreadsheet(Body::from_stream(stream::iter(parts)), "dispensings", format))
 }
 
 /// The part of a workbook to read.
@@ -121,3 +139,6 @@ pub(crate) async fn compare(
         )
     })?))
 }
+
+/// The permits of exports. Each holds its period's rows and a view of the store until the client has the file.
+static EXPORTS: Semaphore = Semaphore::const_new(8);

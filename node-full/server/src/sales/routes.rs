@@ -4,11 +4,12 @@ use crate::{
     http::{
         handler::on,
         response::{CSV, XLSX},
-        route::{MIB, Route},
+        route::Route,
     },
     sales::handlers,
 };
 use axum::http::StatusCode;
+use medproof_lists::MAX_CATALOGUE_BYTES;
 use medproof_pharmacy::{
     domain::prices::types::{NewCost, NewPrice, PriceList},
     queries::sales::types::{MonthClose, NewMonthClose, SaleList, StockValue, TraceCodeComparison},
@@ -51,7 +52,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Compares a period's dispensings with the trace codes that the hospital's system uploaded")
         .allow(REVIEW_DISPENSINGS)
         .read_only()
-        .max_body(16 * MIB)
+        .max_body(MAX_CATALOGUE_BYTES)
         .accepts(&["application/octet-stream"])
         .returns::<TraceCodeComparison>(),
 ];

@@ -1,6 +1,6 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Button, Flex } from "antd";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { api, body, type Schema } from "../../api/client.js";
 import { downloadFile } from "../../api/files.js";
 import { type Column, DataTable } from "../../components/data_table.js";
@@ -25,12 +25,16 @@ export function Dispensings(): ReactNode {
     queryKey: ["sales", period, useLanguage()],
     queryFn: () => body(api.GET("/v1/sales", { params: { query: { ...period, most: "1000" } } })),
   });
+  const [megabytes, setMegabytes] = useState(0);
   const save = useMutation({
     mutationFn: (format: string) =>
       downloadFile(
         `dispensings-${period.from}-${period.to}.${format}`,
         `/v1/sales/export?${new URLSearchParams({ ...period, format }).toString()}`,
+        {},
+        (bytes) => setMegabytes(Math.floor(bytes / 1e5) / 10),
       ),
+    onSettled: () => setMegabytes(0),
     meta: { skipReload: true },
   });
   const { code, remarks } = useTraceColumns();
@@ -47,7 +51,7 @@ export function Dispensings(): ReactNode {
             {t("exportAs", { format })}
           </Button>
         ))}
-        <span className="secondary">{t("exportHint")}</span>
+        <span className="secondary">{megabytes > 0 ? t("exported", { megabytes }) : t("exportHint")}</span>
       </Flex>
       <ErrorAlert error={save.error} />
       <Loaded query={query}>

@@ -69,6 +69,7 @@ export const MESSAGES = defineMessages({
     "The file has the trace codes and no patients. Nothing is sent to the insurer.",
     "导出文件含追溯码，不含患者信息；不会向医保平台发送任何数据。",
   ],
+  exported: ["Received so far: {megabytes} MB", "已接收 {megabytes} MB"],
   exportAs: ["Export as {format}", "导出 {format}"],
   kind: ["Kind", "类型"],
   dispensing: ["Dispensed", "发药"],

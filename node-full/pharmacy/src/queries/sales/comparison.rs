@@ -1,7 +1,7 @@
 //! Compares a period's dispensings with the trace codes that the hospital's system has uploaded. The list is not stored.
 
 use super::{
-    dispensings,
+    dispensings::Sales,
     movements::Books,
     types::{FindingKind, SaleKind, SaleLine, TraceCodeComparison, TraceCodeFinding},
 };
@@ -29,9 +29,17 @@ struct Pack<'a> {
     net_whole: i64,
     /// The units of each return, and whether it was of a part.
     returns: Vec<(i64, bool)>,
-    last: Option<SaleLine>,
+    last: Option<LastSale>,
     listed: Option<PackId>,
     rows: Vec<&'a UploadedCode>,
+}
+
+/// The facts of a pack's newest dispensing that a finding shows.
+struct LastSale {
+    product: String,
+    time_ms: u64,
+    is_split: bool,
+    is_inpatient: bool,
 }
 
 /// Reads the list in `file`, and reports every pack on which it differs from the books.
@@ -53,17 +61,20 @@ pub fn compare_mapped(
 ) -> Result<TraceCodeComparison, Problem> {
     let UploadedList { codes: listed, unread_sheets, columns, .. } =
         uploaded_list(file, options, choices).map_err(|cause| invalid::to_node_error(&cause))?;
-    let books = Books::open(node, member, period, None)?;
-    let mut sales = dispensings::read(&books, Language::English)?;
-    dispensings::add_notes(records, &mut sales, None)?;
+    let mut sales = Sales::read(Books::open(node, member, period, None)?, Language::English)?;
     let (mut packs, mut without_code) = (BTreeMap::<String, Pack<'_>>::new(), 0_usize);
-    for line in sales.into_iter().map(|sale| sale.line) {
-        match line.code.clone() {
-            Some(code) => packs.entry(code).or_default().add(line),
-            None if line.kind == SaleKind::Undo => without_code = without_code.saturating_sub(1),
-            None => without_code += usize::from(line.kind == SaleKind::Dispensing),
+    while let part = sales.next_part(records, None)?
+        && !part.is_empty()
+    {
+        for mut line in part.into_iter().map(|sale| sale.line) {
+            match line.code.take() {
+                Some(code) => packs.entry(code).or_default().add(line),
+                None if line.kind == SaleKind::Undo => without_code = without_code.saturating_sub(1),
+                None => without_code += usize::from(line.kind == SaleKind::Dispensing),
+            }
         }
     }
+    let books = sales.books;
     let (mut findings, mut matched) = (add_list(&books.book.index(), &listed, &mut packs)?, 0);
     for (code, pack) in packs {
         match pack.judge(&books)? {
@@ -132,7 +143,8 @@ impl Pack<'_> {
         match line.kind {
             SaleKind::Dispensing => {
                 self.dispensings += 1;
-                self.last = Some(line);
+                let SaleLine { product, time_ms, is_split, is_inpatient, .. } = line;
+                self.last = Some(LastSale { product, time_ms, is_split, is_inpatient });
             }
             SaleKind::Undo => self.dispensings = self.dispensings.saturating_sub(1),
             SaleKind::Return => {

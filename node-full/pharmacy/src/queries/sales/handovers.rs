@@ -2,6 +2,7 @@
 
 use super::{
     movements::{Books, Movement, position},
+    resized::LineSize,
     types::SaleKind,
 };
 use crate::domain::{
@@ -51,13 +52,27 @@ pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
     if movement.flows.dispensed > 0 && !is_correction {
         return Ok(own);
     }
-    Ok(read(books, movement)?.first().map_or(own, |found| found.sold_at))
+    Ok(of_movement(books, movement)?.first().map_or(own, |found| found.sold_at))
 }
 
-/// Lists the handovers of a movement. For an event, these are all of its batch, at any location.
-pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> {
-    let Movement { row, size, .. } = movement;
-    let mut handovers = of_row(&books.book, books.member, row, movement.flows.dispensed)?;
+/// Counts the handovers of a movement. A dispensing from one pack or batch needs no history for that.
+pub(super) fn count(books: &Books, movement: &Movement) -> Result<usize> {
+    if !movement.row.key.is_serialised {
+        return Ok(1);
+    }
+    let act = history::act_at(&books.book.index(), LeafIndex(movement.row.position))?;
+    let is_single = matches!(act, Act::Dispense(_) | Act::DispensePartly(_)) && packs_of(&act).len() == 1;
+    if is_single && !movement.size.is_resized { Ok(1) } else { Ok(of_movement(books, movement)?.len()) }
+}
+
+/// Lists the handovers of a movement.
+pub(super) fn of_movement(books: &Books, movement: &Movement) -> Result<Vec<Handover>> {
+    read(books, &movement.row, movement.size, movement.flows.dispensed)
+}
+
+/// Lists the handovers of a row that dispensed `units`. For an event, these are all of its batch, at any location.
+pub(super) fn read(books: &Books, row: &CardRow, size: LineSize, units: i64) -> Result<Vec<Handover>> {
+    let mut handovers = of_row(&books.book, books.member, row, units)?;
     // The dispensing that empties a pack of an earlier size has the difference.
     for it in handovers.iter_mut().filter(|_| size.is_resized) {
         let lacking = size.lacking(books, it.pack.as_slice(), LeafIndex(row.position))?;
@@ -68,7 +83,7 @@ pub(super) fn read(books: &Books, movement: &Movement) -> Result<Vec<Handover>> 
     Ok(handovers)
 }
 
-/// Like [`read`], for a row of the stock card that dispensed `units`.
+/// Like [`read`], in the units that the ledger has.
 pub(crate) fn of_row(book: &StockBook, member: MemberId, row: &CardRow, units: i64) -> Result<Vec<Handover>> {
     if row.key.is_serialised { of_event(book, member, row) } else { Ok(vec![of_entry(book, member, row, units)?]) }
 }

@@ -151,6 +151,11 @@ impl Books {
         Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines })
     }
 
+    /// Reads the selling prices of a product.
+    pub(super) fn prices(&self, code: &ProductCode) -> Result<PriceHistory, Problem> {
+        Ok(PriceHistory::read(&self.book.index(), self.member, &self.links.products(code))?)
+    }
+
     /// Returns the selling price of one base unit at a position.
     pub(super) fn price(
         &self,
@@ -185,10 +190,7 @@ impl<'a> MedicineHistory<'a> {
         let (prices, sizes, batches, movements, corrected, taken_back) = Default::default();
         let mut history = Self { books, costs, prices, sizes, batches, movements, applied: 0, corrected, taken_back };
         for code in &codes {
-            history.prices.insert(
-                code.clone(),
-                PriceHistory::read(&books.book.index(), books.member, &books.links.products(code))?,
-            );
+            history.prices.insert(code.clone(), books.prices(code)?);
         }
         history.add_closing_stock(medicine)?;
         history.read_back(&codes)?;
@@ -436,7 +438,7 @@ impl Batch {
         let (sold_at, current) = (handovers::sold_at(books, movement)?, self.account.holding.cost);
         let is_earlier = |at: &Position| discriminant(at) == discriminant(&sold_at) && *at <= sold_at;
         let is_return = sold_at != position(&movement.row)
-            && handovers::read(books, movement)?.iter().any(|it| it.kind == SaleKind::Return);
+            && handovers::of_movement(books, movement)?.iter().any(|it| it.kind == SaleKind::Return);
         // A dispensing from a corrected batch is out of order, and has a cost of its own.
         if movement.flows.dispensed > 0 && sold_at != position(&movement.row) && !is_return {
             self.moved_costs.insert(sold_at, current);

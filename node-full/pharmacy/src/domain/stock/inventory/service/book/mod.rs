@@ -127,6 +127,12 @@ impl StockBook {
         rows.map(|row| row.map(|((_, _, time, position, key), movements)| CardRow { time, position, key, movements }))
     }
 
+    /// Reads a row again that [`Self::card`] has returned.
+    pub(crate) fn card_row(&self, key: &StockKey, time: UnixMillis, position: u64) -> Result<CardRow> {
+        let movements = CARD.require(&self.rows, &(self.member, key.product.clone(), time, position, key.clone()))?;
+        Ok(CardRow { time, position, key: key.clone(), movements })
+    }
+
     /// Like [`Self::totals`], for one product or one of its batches.
     pub(crate) fn totals_of(&self, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<(StockKey, u64)>> {
         let rows = match lot {
