@@ -53,6 +53,8 @@ fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
             let key = if uncollected > 0 { "note.recall-uncollected" } else { "note.recall-collection" };
             output.phrase(key, &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)])
         }));
+        let disputed = Some(holder.disputed_lots.join(", ")).filter(|lots| !lots.is_empty());
+        notes.extend(disputed.map(|lots| output.phrase("note.recall-disputed", &[("name", &name), ("lots", &lots)])));
         notes.extend(holder.patients.and_then(|patients| patients.unknown).map(|count| {
             output.phrase("note.recall-patient-unknown", &[("name", &labels.member(holder.member)), ("count", &count)])
         }));

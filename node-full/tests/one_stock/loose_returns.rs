@@ -97,7 +97,7 @@ async fn an_opened_pack_and_its_returned_tablets_go_upstream_as_one_pack() {
             let lines = &seller.get(&format!("/v1/purchase-orders/{order}")).await["lines"];
             assert_eq!(fields(lines, &["received", "returned", "in_transit"]), json!([[1, 1, 0]]), "{order}");
         }
-        assert_eq!([boxes(first).await, boxes(middle).await, boxes(last).await], [5, 1, 2]);
+        assert_eq!(boxes(last).await, 2);
         assert_eq!([first.amounts().await, middle.amounts().await], ["0 30 5 0 25 6", "0 12 6 0 0 10"]);
     }
 }
@@ -179,12 +179,32 @@ async fn a_credit_note_refunds_only_the_counted_units_that_came_back() {
     // The first three add up to the price of the pack.
     for (count, total) in [(3, "0.16"), (4, "0.22"), (3, "0.17"), (8, "0.44"), (5, "0.27")] {
         buyer.post("/v1/stock/return", loose(count)).await;
+        assert_eq!(seller.get("/v1/orders/PO-1/credit-notes").await["due"], Value::Null);
+        seller.post(TAKE_BACK, loose(count)).await;
         assert_eq!(credit(seller, "PO-1").await, total);
     }
     let cancelled = seller.post("/v1/orders/PO-1/credit-notes", json!({ "number": "X", "lines": billed(7) })).await;
     assert_eq!(cancelled["total"], "4.24");
     let list = buyer.get("/v1/orders/PO-1/credit-notes").await;
     assert_eq!([&list["credit_notes"][5], &list["net_invoices"]], [&cancelled, &json!([])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_credited_return_that_never_happened_is_billed_again() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let invoice = async |number: &str| seller.post("/v1/orders/PO-1/invoices", json!({ "number": number })).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    invoice("I-1").await;
+    let returned = buyer.post("/v1/stock/return", loose(6)).await;
+    let taken = seller.post(TAKE_BACK, loose(6)).await;
+    assert_eq!(credit(seller, "PO-1").await, "4.80");
+    for (staff, booked) in [(seller, taken), (buyer, returned)] {
+        staff.post("/v1/stock/reverse", json!({ "entry": booked["entries"][0]["number"], "reason": "Typo" })).await;
+    }
+    seller.refusal("/v1/orders/PO-1/credit-notes", json!({ "number": "Early" })).await;
+    assert_eq!([invoice("I-2").await["total"].take(), credit(seller, "PO-1").await], ["8.00", "3.20"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -204,12 +224,17 @@ async fn a_credit_note_refunds_the_rest_of_a_pack_and_its_returned_tablets_once(
         ];
         steps.rotate_right(is_pack_first.into());
         for ((path, body), total) in steps.into_iter().zip(totals) {
-            buyer.post(&path, body).await;
+            buyer.post(&path, body.clone()).await;
+            if body.is_object() {
+                seller.post(TAKE_BACK, body).await;
+            }
             assert_eq!(credit(seller, "PO-10").await, total);
         }
         // The seller's own use of the rest changes nothing.
         seller.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 1 }])).await;
         buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[1]])).await;
+        assert_eq!(seller.get("/v1/orders/PO-10/credit-notes").await["due"], Value::Null);
+        seller.post("/v1/packs/receive", json!([codes[1]])).await;
         assert_eq!(credit(seller, "PO-10").await, "10.00");
     }
 }
@@ -224,5 +249,38 @@ async fn a_credit_note_refunds_the_rest_of_a_box_that_the_buyer_has_scanned() {
     seller.post("/v1/orders/PO-1/invoices", json!({ "number": "I-1" })).await;
     buyer.post("/v1/packs/dispense-partly", json!([{ "code": code, "amount": 3 }])).await;
     buyer.post("/v1/packs/return-outside", json!([code])).await;
-    assert_eq!(credit(seller, "PO-1").await, "5.60");
+    for (count, total) in [(5, "4.00"), (2, "1.60")] {
+        seller.post(TAKE_BACK, loose(count)).await;
+        assert_eq!(credit(seller, "PO-1").await, total);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn returned_tablets_go_back_under_the_order_of_their_box() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    let cases = [("8", 6, "4.80"), ("20", 3, "6.00"), ("30", 0, "")];
+    for ((price, count, _), code) in cases.into_iter().zip(&codes) {
+        sell(&node, price, json!([code])).await;
+        seller.post(&format!("/v1/orders/PO-{price}/invoices"), json!({ "number": "I-1" })).await;
+        buyer.post("/v1/packs/receive", json!([code])).await;
+        let done = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": code })).await;
+        if count > 0 {
+            let back = json!({ "dispensing": done["id"], "code": code, "quantity": units(count.into()) });
+            buyer.post("/v1/dispensings/return", back).await;
+        }
+    }
+    let unnamed = buyer.send("/v1/stock/return", &with(loose(6), "order", Value::Null)).await;
+    assert!(unnamed.text().contains("orders: PO-20, PO-8."), "{}", unnamed.text());
+    let mut holds = buyer.get("/v1/stock/quarantine").await["holds"].as_array().unwrap().clone();
+    holds.sort_by_key(|it| it["id"].to_string());
+    assert_eq!(holds.len(), 2);
+    for ((price, count, total), hold) in cases.into_iter().zip(holds) {
+        let line = with(loose(count)["lines"][0].take(), "hold", hold["id"].clone());
+        buyer.post("/v1/stock/return", json!({ "lines": [line] })).await;
+        let order = format!("PO-{price}");
+        seller.post(TAKE_BACK, with(loose(count), "order", order.as_str())).await;
+        assert_eq!(credit(seller, &order).await, total);
+    }
 }

@@ -205,8 +205,11 @@ async fn a_credit_note_takes_returned_packs_off_the_invoices() {
     buyer.post("/v1/stock/return", goods("A1", 5)).await;
     buyer.refusal(&credits, numbered("C-1")).await;
     seller.refusal(&credits, numbered("i-1")).await;
-    assert_eq!(seller.post(&credits, numbered("C-1")).await["total"], "40.00");
-    seller.post(TAKE_BACK, goods("A1", 5)).await;
+    assert_eq!(seller.refusal(&credits, numbered("C-1")).await, "request.order.step");
+    for (number, packs, total) in [("C-1", 1, "8.00"), ("C-2", 4, "32.00")] {
+        seller.post(TAKE_BACK, goods("A1", packs)).await;
+        assert_eq!(seller.post(&credits, numbered(number)).await["total"], total);
+    }
     seller.post(SHIP, goods("A1", 5)).await;
     assert_eq!(seller.post(&invoices, numbered("I-3")).await["total"], "40.00");
     let net = fields(&buyer.get(&credits).await["net_invoices"], &["number", "total"]);
@@ -388,7 +391,36 @@ async fn a_disputed_batch_is_blocked_before_any_background_work() {
         Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
         let paper = json!({ "patient": patient, "code": batch_code(&gtin(1), "B2"), "amount": 1 });
         assert_eq!(buyer.refusal("/v1/dispensings", paper).await, "node.stock.held");
+        let done = buyer.send("/v1/recalls/complete", &json!({ "product": gtin(1), "lot": "A1" })).await;
+        assert_eq!(done.json()["is_confirmable"], true);
+        assert_eq!(buyer.progress(&gtin(1), "A1").await["disputed_lots"], json!(["B2"]));
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_is_taken_back_as_another_batch_stays_in_its_recall() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.receive(goods("B2", 7)["lines"].take()).await;
+    for (lot, packs) in [("A1", 4), ("B2", 5)] {
+        seller.post(SHIP, goods(lot, packs)).await;
+        buyer.post("/v1/goods-in", goods(lot, packs)).await;
+    }
+    let recall = json!({ "product": gtin(1), "lot": "A1", "measure": "recall" });
+    Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
+    buyer.post("/v1/stock/return", goods("A1", 4)).await;
+    assert_eq!(seller.send(TAKE_BACK, &goods("B2", 4)).await.json()["is_confirmable"], true);
+    let wrong = seller.post(TAKE_BACK, with(goods("B2", 4), "confirmed", true)).await;
+    let state = async || {
+        let tasks = [seller.tasks().await, buyer.tasks().await].map(|it| it.contains(&json!("batch-disputed")));
+        (tasks, seller.progress(&gtin(1), "A1").await["without_serials"]["in_transit"].take())
+    };
+    assert_eq!(state().await, ([true; 2], json!(4)));
+    assert_eq!(seller.refusal(SHIP, goods("B2", 1)).await, "node.stock.held");
+    seller.post("/v1/stock/reverse", json!({ "entry": wrong["entries"][0]["number"], "reason": "Typo" })).await;
+    seller.post(TAKE_BACK, goods("A1", 4)).await;
+    assert_eq!(state().await, ([false; 2], json!(0)));
+    seller.post(SHIP, goods("B2", 1)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
-import { expect } from "../expect.js";
+import { assertAbsent, expect } from "../expect.js";
 import { asked, checked } from "../staff.js";
 import { supplierOf } from "../supplier.js";
 import { checkScreen, click, fill, openConsole, row, shows } from "./driver.js";
@@ -36,8 +36,16 @@ test("a seller credits the packs and tablets that came back", async (t) => {
   await asked(node, "/v1/stock/return", { order: "PO-CREDIT", lines }, buyer);
   const page = await openConsole(t, browser, node, seller, { path: "/orders/PO-CREDIT" });
   await row(page, /A1.*3 \(one opened.*6/).waitFor();
+  await checkScreen(page, "opened-return");
+  await assertAbsent(page.getByRole("button", { name: "Credit the returns" }));
+  await row(page, "A1").getByRole("button", { name: "Take back" }).click();
+  await page.getByRole("dialog").getByRole("spinbutton").first().fill("2");
+  await page.getByRole("dialog").getByRole("spinbutton").last().fill("6");
+  await click(page, "Save");
   await click(page, "Credit the returns");
-  await expect(page.getByRole("dialog")).toContainText("less the units that did not come back: 4 (10 per pack) · 3.20");
+  await expect(page.getByRole("dialog")).toContainText(
+    "less the units that did not come back: 4 (10 per pack) · −3.20",
+  );
   await checkScreen(page, "credit-note-due");
   await fill(page, { "Invoice number": "C-1" });
   await click(page, "Send credit note");
@@ -71,6 +79,11 @@ test("a buyer who has booked another batch than was shipped gets a task", async 
   const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock?tab=tasks" });
   await shows(page, "The other party of order PO-DISPUTE has another batch number");
   await checkScreen(page, "batch-disputed");
+  const product = checked("0690123400042");
+  await asked(node, "/v1/recalls", { product, lot: "A1", measure: "recall" }, node.demo.tokens.regulator);
+  const regulator = await openConsole(t, browser, node, "regulator", { path: `/recalls/1%3A${product}/A1` });
+  await shows(regulator, "Stock under batch B2 may be these goods");
+  await checkScreen(regulator, "recall-disputed");
 });
 
 test("a pharmacist converts scanned boxes to their corrected pack size", async (t) => {

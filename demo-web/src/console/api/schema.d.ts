@@ -6402,6 +6402,11 @@ export interface components {
              * @description The time at which it declared its work complete, in Unix ms. New stock or patients end that.
              */
             completed_ms?: number | null;
+            /**
+             * @description The batches in its stock that may be these goods, because the other party of an order has sent them under this number.
+             *     They are blocked, and in none of its figures.
+             */
+            disputed_lots?: string[];
             /** @description The dispensings that `patients.unknown` counts. Only for the caller's own member. */
             lost_dispensings?: components["schemas"]["LostDispensing"][];
             /**

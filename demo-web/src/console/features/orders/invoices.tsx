@@ -150,7 +150,7 @@ function BilledLines({ contents, currency }: { contents: Contents; currency: Inv
             units: Math.abs(part.units),
             size: part.pack_size,
           })}
-          {part.amount && ` · ${formatAmount(part.amount.replace("-", ""), currency)}`}
+          {part.amount && ` · ${part.units < 0 ? "−" : ""}${formatAmount(part.amount.replace("-", ""), currency)}`}
         </div>
       ))}
     </>

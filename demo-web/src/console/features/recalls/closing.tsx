@@ -2,6 +2,7 @@
 
 import { Alert, Button, Checkbox, Form } from "antd";
 import { type ReactNode, useState } from "react";
+import { printable } from "@medproof/verify/ui/printable.js";
 import { api, Refusal, type Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";
@@ -17,25 +18,28 @@ interface Props {
 export function ClosingButtons({ progress }: Props): ReactNode {
   const user = useUser();
   const own = progress.holders.find(({ member }) => member === user.member);
+  const hasWork = own && (isAffected(summarise([own])) || Boolean(own.disputed_lots?.length));
   if (!progress.is_ordered || progress.closed_ms) return null;
   return (
     <>
-      {own && !own.completed_ms && isAffected(summarise([own])) && <StepButton step="complete" progress={progress} />}
+      {hasWork && !own.completed_ms && <StepButton step="complete" progress={progress} />}
       <StepButton step="close" progress={progress} />
     </>
   );
 }
 
-/** Says that the recall is closed or the member's work is complete, and counts the packs that no member reports on. */
+/** Says that the recall is closed or the member's work is complete, and names the goods that no member's figures have. */
 export function ClosingNotice({ progress: { holders, closed_ms: closed } }: Props): ReactNode {
   const t = useMessages(MESSAGES);
   const user = useUser();
   const time = closed ?? holders.find(({ member }) => member === user.member)?.completed_ms;
   const outside = countOutside(holders);
+  const disputed = printable([...new Set(holders.flatMap(({ disputed_lots: lots }) => lots ?? []))].join(", "));
   return (
     <>
       {time && <Alert type="info" showIcon title={t(closed ? "closed" : "completed", { time: formatTime(time) })} />}
       {outside > 0 && <Alert type="warning" showIcon title={t("outside", { count: outside })} />}
+      {disputed && <Alert type="warning" showIcon title={t("disputed", { lots: disputed })} />}
     </>
   );
 }
@@ -83,6 +87,10 @@ const MESSAGES = defineMessages({
   outside: [
     "Packs outside the network: {count}. No member has received them; their senders must contact their customers.",
     "在非成员单位的药品：{count}。尚无成员单位收货，须由发货单位联系购货单位追回。",
+  ],
+  disputed: [
+    "Stock under batch {lots} may be these goods, because the parties of an order disagree about its number.",
+    "批号 {lots} 的库存可能属于本次召回：订单双方记录的批号不符。",
   ],
   anyway: ["End the work anyway", "已知悉，仍予结束"],
   completed: ["Your organisation declared its work complete on {time}", "本单位已于 {time} 上报完成"],

@@ -231,8 +231,8 @@ export const TASK_MESSAGES = defineMessages({
     "订单 {other} 的对方记录的批号不同",
   ],
   "batch-disputed.advice": [
-    "Read the boxes. The buyer then corrects its receipt, or the seller reverses its shipment and enters it again.",
-    "请核对实物，由购货方更正入库单，或由供货方冲红后按正确批号重新发货。",
+    "Read the boxes. Then correct the wrong receipt, or reverse the wrong shipment or return and enter it again. If the right batch is blocked, make that a late entry.",
+    "请核对实物，由记错的一方更正入库单，或将发货、退货记录冲红后重新录入。正确批号已停用的，请按补录办理。",
   ],
   "receipt-without-order": ["Receipt without its order", "入库单未关联订单"],
   "receipt-without-order.task": [

@@ -26,7 +26,7 @@ pub(crate) enum MixSource {
     Returned,
     /// The receipt with this first journal entry was booked under the wrong number.
     Receipt(u64),
-    /// The seller of this order has shipped the goods under the other number.
+    /// The other party of this order has sent the goods under the other number.
     Order(TradeId),
 }
 
@@ -61,6 +61,20 @@ pub(crate) fn others(
         found.extend((wrong.is_same(lot) && time_ms <= until_ms && !found.contains(&right)).then_some(right));
     }
     Ok(found)
+}
+
+/// Lists the unsorted batches whose goods the other party of an order has sent as `lot`.
+pub(crate) fn disputed(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    lot: &Lot,
+) -> Result<Vec<Lot>> {
+    let mut mixes = of_medicine(index, member, product)?;
+    mixes.retain(|((.., (other, source)), until_ms)| {
+        other.is_same(lot) && matches!(source, MixSource::Order(_)) && *until_ms == UNSORTED
+    });
+    Ok(mixes.into_iter().map(|(key, _)| key.2).collect())
 }
 
 /// Lists the batches of a medicine that have ever been among another one's stock.

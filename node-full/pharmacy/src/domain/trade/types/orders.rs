@@ -230,7 +230,7 @@ pub struct CreditNoteList {
     pub net_invoices: Vec<OrderInvoice>,
     /// The number of invoices and credit notes whose documents have not reached this node.
     pub missing: usize,
-    /// The returned goods that have not been credited yet. A credit note without `lines` has these.
+    /// The goods that the seller has got back, and not credited yet. A credit note without `lines` has these.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due: Option<DueCredit>,
 }
@@ -310,7 +310,7 @@ pub struct ShippedBatches {
     pub disputes: Vec<BatchDispute>,
 }
 
-/// Counted goods that the seller has shipped as one batch, and the buyer has received as another.
+/// Counted goods that one party has sent as one batch, and the other has received as another.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct BatchDispute {
@@ -324,6 +324,9 @@ pub struct BatchDispute {
     pub shipped_lot: String,
     /// The buyer's batch number.
     pub received_lot: String,
+    /// Whether the goods are a return, which the buyer has sent and the seller has taken back.
+    #[serde(default)]
+    pub is_return: bool,
 }
 
 /// The packs of one batch under one order.

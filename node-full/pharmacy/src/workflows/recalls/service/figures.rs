@@ -13,7 +13,7 @@ use crate::{
         medicines::service::{links, own},
         restrictions::{
             letters::{medicines::MedicineFinder, orders::Target},
-            notices,
+            mixed, notices,
         },
         stock::counted::service::totals::PackTotals,
         trade::service::orders::shipments,
@@ -38,7 +38,7 @@ use medproof_platform::{
 };
 use medproof_records::PatientRecordStore;
 use medproof_rules::{Rule, body::OUTSIDE};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The lots that a request asks about, under each of a member's codes for the medicine.
 pub(super) struct Scope {
@@ -104,12 +104,19 @@ impl Scope {
             without_serials: counted.map(|(counts, _)| counts),
             patients: has_patients.then(|| count_patients(node, records, member, &self.target)).transpose()?,
             collection: Some(Collection::default()),
+            disputed_lots: if with_counted { self.disputed_lots(node, member)? } else { Vec::new() },
             ..HolderProgress::default()
         };
         if holder.is_affected() {
             holder.collection = Some(collection::of_member(node, member, self, packs, counted)?);
         }
         Ok(holder)
+    }
+
+    fn disputed_lots(&self, node: &Node, member: MemberId) -> Result<Vec<String>> {
+        let (product, Some(lot)) = &self.target else { return Ok(Vec::new()) };
+        let found = BTreeSet::from_iter(mixed::disputed(&LedgerIndex::new(&node.view()), member, product, lot)?);
+        Ok(found.iter().map(|it| it.as_str().to_owned()).collect())
     }
 }
 

@@ -121,8 +121,11 @@ pub async fn close(
     read()
 }
 
-/// Asks for a confirmation if patients have not been reached, or packs are outside the network.
+/// Asks for a confirmation if a batch is disputed, patients have not been reached, or packs are outside the network.
 fn require_no_gaps(holders: &[HolderProgress]) -> Result<(), Problem> {
+    if let Some(lot) = holders.iter().find_map(|it| it.disputed_lots.first()) {
+        return Err(unconfirmed("invalid.recall-disputed").with("value", lot));
+    }
     if holders.iter().filter_map(|it| it.patients).any(|it| it.reached < it.affected || it.is_incomplete()) {
         return Err(unconfirmed("invalid.recall-unreached"));
     }

@@ -128,12 +128,12 @@ fn remote_holders(node: &Node) -> Result<Vec<MemberId>> {
     Ok(possible_holders(node)?.into_iter().filter(|it| !served.contains(it)).collect())
 }
 
-/// Counts the patients whom a holder has not reached, and the doses whose patient it does not know.
+/// Counts the patients whom a holder has not reached, the doses whose patient it does not know, and its disputed batches.
 pub(super) fn open_calls(holder: &HolderProgress) -> u64 {
     holder.patients.map_or(0, |it| {
         it.affected.saturating_sub(it.reached)
             + [it.unknown, it.without_patient, it.unidentified].into_iter().flatten().sum::<u64>()
-    })
+    }) + holder.disputed_lots.len() as u64
 }
 
 /// Lists the members that are not excluded, with their roles.

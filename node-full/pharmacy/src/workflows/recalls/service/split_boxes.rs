@@ -1,7 +1,8 @@
 //! Counts a box once although a member has it in two parts: the pack with its serial, and the units that a patient has
 //! brought back from it, which are counted stock.
 //!
-//! The box counts as the part that is still in stock, so nothing that must be collected drops out of the figures.
+//! The box counts as the part that is still in stock, so nothing that must be collected drops out of the figures. A supplier
+//! cannot tell from which box a customer's loose units are, so it counts them as a pack of their own.
 
 use super::{figures::Scope, journeys::Journeys};
 use crate::{
@@ -13,7 +14,7 @@ use crate::{
 };
 use medproof_basics::error::Result;
 use medproof_core::{identity::MemberId, leaf::State};
-use medproof_ledger::index::{LedgerIndex, StockStatus};
+use medproof_ledger::index::LedgerIndex;
 use medproof_rules::ItemId;
 
 /// The packs of a member from which its returned units can be.
@@ -60,20 +61,14 @@ fn origins(index: &LedgerIndex<'_>, member: MemberId, scope: &Scope) -> Result<O
                 return Ok(());
             }
             let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else { return Ok(()) };
-            let standing = index.pack_standing(path, leaf)?;
+            if !has_loose_returns(index.view(), &pack)? {
+                return Ok(());
+            }
+            let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
             let is_held = standing.holder == member;
-            if standing.status == StockStatus::Dispensed && !has_loose_returns(index.view(), &pack)? && is_held {
-                return Ok(());
-            }
-            let journey = journeys.read(path)?;
-            if !is_held && !journey.returned_by.contains(&member) {
-                return Ok(());
-            }
             let history = histories.read(&pack)?;
-            // Only a dispensing member knows what its patients have brought back.
-            let units =
-                history.dispensings.iter().map(|it| if it.head.member == member { it.returned } else { it.amount });
-            let room = units.map(u64::from).sum::<u64>().min(history.taken.into());
+            let own = history.dispensings.iter().filter(|it| it.head.member == member);
+            let room = own.map(|it| u64::from(it.returned)).sum::<u64>().min(history.taken.into());
             if room > 0 {
                 found.room += room;
                 *(if is_held { found.packs.column(standing, &journey) } else { &mut found.packs.returned }) += 1;

@@ -53,6 +53,10 @@ pub struct HolderProgress {
     /// The state of its shelves. Null means "not reported": it may have stock that the ledger does not show.
     #[serde(default)]
     pub collection: Option<Collection>,
+    /// The batches in its stock that may be these goods, because the other party of an order has sent them under this number.
+    /// They are blocked, and in none of its figures.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disputed_lots: Vec<String>,
     /// The time at which its figures came from another node, in Unix ms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported_ms: Option<u64>,
@@ -132,6 +136,7 @@ impl HolderProgress {
     /// Returns true if it has or had any of the goods, or a patient who may have got some.
     pub fn is_affected(&self) -> bool {
         [self.packs, self.without_serials.unwrap_or_default()] != [RecallCounts::default(); 2]
+            || !self.disputed_lots.is_empty()
             || self.patients.is_some_and(|it| it.affected > 0 || it.is_incomplete())
     }
 }

@@ -1,6 +1,7 @@
-//! Treats goods as mixed while their seller has shipped them under another batch number.
+//! Treats goods as mixed while their sender has booked them under another batch number: the seller of a shipment, or the
+//! buyer who returns them.
 //!
-//! Either party may be wrong. So a recall of the seller's batch blocks them and lists their patients, until the two agree
+//! Either party may be wrong. So a recall of the sender's batch blocks them and lists their patients, until the two agree
 //! or a count has read the boxes.
 
 use super::{
@@ -15,7 +16,7 @@ use crate::domain::{
     },
     stock::counted::types::EntryKind,
     trade::service::orders::{
-        disputes::{self, DisputedPurchase},
+        disputes::{self, DisputedArrivals},
         index::{FLOW_CHANGES, SCOPE},
     },
 };
@@ -49,30 +50,31 @@ impl Job for BatchComparison<'_> {
     async fn advance(&self, (order, _): &Self::Key, _: &Digest) -> Result<Option<()>, Problem> {
         // An older comparison must not overwrite a newer one.
         let _guard = self.0.db().mutex("batch-comparison", order).lock_owned().await;
-        block_in_place(|| compare(self.0, *order)).map(Some)
+        block_in_place(|| disputes::of_order(self.0, *order)?.iter().try_for_each(|it| compare(self.0, *order, it)))
+            .map(Some)
     }
 }
 
-fn compare(node: &Node, order: TradeId) -> Result<(), Problem> {
-    let Some(purchase) = disputes::of_purchase(node, order)? else { return Ok(()) };
-    let member = purchase.buyer;
+fn compare(node: &Node, order: TradeId, arrivals: &DisputedArrivals) -> Result<(), Problem> {
+    let member = arrivals.member;
     let source = MixSource::Order(order);
     let mut ended = MIXES.under(&node.view(), &member).keys().collect::<Result<Vec<_>, _>>()?;
     ended.retain(|key| key.3.1 == source);
-    if ended.is_empty() && purchase.disputes.is_empty() {
+    if ended.is_empty() && arrivals.disputes.is_empty() {
         return Ok(());
     }
     let booking = Booking { member, staff: "node", request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
-        for dispute in &purchase.disputes {
-            let shipped = names::lot(&dispute.shipped_lot)?;
+        for dispute in &arrivals.disputes {
+            let mut lots = [names::lot(&dispute.shipped_lot)?, names::lot(&dispute.received_lot)?];
+            lots.rotate_left(dispute.is_return.into());
+            let [shipped, received] = lots;
             for product in links::products(&journal.index, member, &names::product(&dispute.product)?)? {
-                for lot in notices::matching_lots(&journal.index, &product, Some(&names::lot(&dispute.received_lot)?))?
-                {
+                for lot in notices::matching_lots(&journal.index, &product, Some(&received))? {
                     let batch = Batch::find(&journal.index, &product, &lot)?;
                     let key = (member, product.clone(), lot, (shipped.clone(), source));
                     ended.retain(|it| *it != key);
-                    if !MIXES.contains(journal.tx, &key)? && add_possible(journal, &purchase, &batch, &shipped)? {
+                    if !MIXES.contains(journal.tx, &key)? && add_possible(journal, arrivals, &batch, &shipped)? {
                         MIXES.insert(journal.tx, &key, &mixed::UNSORTED)?;
                         changes::note(journal.tx, member, &product)?;
                     }
@@ -91,15 +93,15 @@ fn compare(node: &Node, order: TradeId) -> Result<(), Problem> {
 /// Notes that the patients of `batch` since the order may have got `shipped`. Returns false if the goods' codes prove their batch.
 fn add_possible(
     journal: &JournalWriter<'_>,
-    purchase: &DisputedPurchase,
+    arrivals: &DisputedArrivals,
     batch: &Batch,
     shipped: &Lot,
 ) -> Result<bool, Problem> {
     let mut since = journal.live_entries(batch)?;
-    since.retain(|it| it.time_ms >= purchase.ordered_ms);
+    since.retain(|it| it.time_ms >= arrivals.ordered_ms);
     journal.add_possible(&since, shipped)?;
     let mut is_typed = !since.is_empty();
-    for pack in purchase.packs.iter().filter(|it| it.product == batch.product && mixed::has_typed_batch(&it.product)) {
+    for pack in arrivals.packs.iter().filter(|it| it.product == batch.product && mixed::has_typed_batch(&it.product)) {
         if journal.index.lot_of(pack)?.is_some_and(|it| it.lot == batch.lot) {
             journal.add_possible_box(pack.clone(), shipped)?;
             is_typed = true;

@@ -8,12 +8,13 @@ use super::{
     writer::JournalWriter,
 };
 use crate::domain::{
+    restrictions::stock_holds,
     stock::{counted::types::EntryKind, late::LateEntry},
     trade::service::orders::receipts::Purchase,
 };
 use medproof_core::{
     hash::Digest,
-    identity::{MemberId, ProductCode},
+    identity::{MemberId, PackId, ProductCode},
 };
 use medproof_ledger::node::Node;
 use medproof_platform::api::{invalid, problem::Problem};
@@ -40,9 +41,11 @@ pub(super) fn find(
             }
         }
         // Stock that never arrived by count has come back from patients.
-        if numbers.is_empty() {
-            numbers
-                .extend(Purchase::with_dispensed(node, member, &line.product, &line.lot)?.into_iter().rev().map(Some));
+        let is_from_patients = numbers.is_empty();
+        if is_from_patients {
+            let origin = origin(node, member, line)?;
+            let names = Purchase::with_dispensed(node, member, (&line.product, &line.lot), origin.as_ref())?;
+            numbers.extend(names.into_iter().rev().map(Some));
         }
         let mut found = Purchases::new();
         for number in numbers.iter().rev().flatten() {
@@ -51,11 +54,23 @@ pub(super) fn find(
                 found.push((number.clone(), purchase));
             }
         }
+        // Their orders can have different prices, and units are not interchangeable between boxes.
+        if is_from_patients && found.len() > 1 {
+            let names = Vec::from_iter(found.iter().take(MAX_NAMED_ORDERS).map(|(name, _)| name.as_str()));
+            return Err(invalid::value("order", &names.join(", "), "invalid.return-order"));
+        }
         let seller = found.first().map(|(_, it)| it.seller());
         let is_only = found.len() == numbers.len() && found.iter().all(|(_, it)| Some(it.seller()) == seller);
         Ok(if is_only || delivery.supplier.is_some() { found } else { Vec::new() })
     };
     lines.iter().map(of_line).collect()
+}
+
+/// Returns the box that a line's units are from, if it was scanned or their hold names it.
+fn origin(node: &Node, member: MemberId, line: &BookedLine) -> Result<Option<PackId>, Problem> {
+    let holds = line.hold.as_ref().map(|_| stock_holds::all(&node.view(), member)).transpose()?.unwrap_or_default();
+    let hold = holds.iter().find(|(_, it)| Some(&it.id) == line.hold.as_ref());
+    Ok(hold.and_then(|(_, it)| it.held_box()).or_else(|| line.scanned_box.clone()))
 }
 
 /// Books each line's packs under its orders, as far as they came under them, and the rest under none.
@@ -112,3 +127,6 @@ pub(super) fn append_under(
     }
     Ok(goods)
 }
+
+/// Maximum number of orders that a refusal names.
+const MAX_NAMED_ORDERS: usize = 5;

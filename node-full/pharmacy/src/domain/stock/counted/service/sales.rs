@@ -57,6 +57,7 @@ pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, l
     commit(node, origin, (request, true), |journal, sale, lines, details| {
         let before = sale.counted_twice(journal.tx)?;
         let overfilled = sale.overfilled_lots(journal.tx)?;
+        let disputed = sale.disputed_returns(journal.tx)?;
         append_lines(journal, lines, |journal, batch, line| {
             location::require_known(node, journal.tx, origin.member, line.site)?;
             let units = line.amount.units(journal.stock(batch, line.site)?.contents)?;
@@ -66,6 +67,11 @@ pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, l
             journal.copy_hold((batch, line.site), &hold, units.unsigned_abs()).map(drop)
         })?;
         sale.check_returns(journal.tx)?;
+        let mut disputes = sale.disputed_returns(journal.tx)?.into_iter();
+        if let Some((taken, sent)) = disputes.find(|it| !request.confirmed && !disputed.contains(it)) {
+            let problem = invalid::value("lot", &taken, "invalid.return-batch").with("expected", sent);
+            return Err(problem.extra("is_confirmable", true));
+        }
         let excess = sale.counted_twice(journal.tx)? - before;
         if excess > 0 && !request.confirmed {
             return Err(invalid::value("quantity", &excess.to_string(), "invalid.return-unannounced")

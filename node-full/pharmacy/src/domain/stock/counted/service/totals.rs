@@ -8,7 +8,6 @@ use crate::domain::{
 use medproof_basics::{db::Readable, error::Result};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
-use std::collections::BTreeMap;
 
 /// The packs of some batches.
 #[derive(Default)]
@@ -21,7 +20,7 @@ pub(crate) struct PackTotals {
     pub(crate) from_serials: ReturnedUnits,
 }
 
-/// The units that patients or customers have brought back beyond those that they got by count. They are from packs with serials.
+/// The units that patients have brought back beyond those that they got by count. They are from packs with serials.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct ReturnedUnits {
     /// The packs that hold them.
@@ -40,17 +39,13 @@ impl PackTotals {
     pub(crate) fn add(&mut self, index: &LedgerIndex<'_>, batch: BatchKey) -> Result {
         let size = own::batch_contents(index.view(), index, &batch)?.size().cast_signed();
         let [mut returned, mut written_off, mut lost, mut dispensed, mut packs] = [0; 5];
-        let mut sales = BTreeMap::<_, i64>::new();
         for entry in of_batch(index.view(), batch) {
             let entry = entry?;
             self.on_hand += entry.change;
-            // Sold goods are in the buyer's figures.
-            if let Some(sale) = entry.sale() {
-                *sales.entry(sale.order).or_default() -= entry.units_at(size.unsigned_abs());
-                continue;
-            }
             let units = match entry.kind {
                 EntryKind::Receipt | EntryKind::Move => continue,
+                // Sold goods are in the buyer's figures.
+                _ if entry.sale().is_some() => continue,
                 EntryKind::SupplierReturn => &mut returned,
                 EntryKind::WriteOff => &mut written_off,
                 EntryKind::Adjustment => &mut lost,
@@ -67,8 +62,7 @@ impl PackTotals {
             *has_part |= part > 0;
             *total += (units.div_euclid(size) + part).max(0).unsigned_abs();
         }
-        let returned = sales.into_values().chain([dispensed]).map(|units| units.min(0).unsigned_abs()).sum();
-        self.from_serials.add(returned, size.unsigned_abs());
+        self.from_serials.add(dispensed.min(0).unsigned_abs(), size.unsigned_abs());
         Ok(())
     }
 

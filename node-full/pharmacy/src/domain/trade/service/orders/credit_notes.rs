@@ -11,9 +11,9 @@ use super::{
     find,
     index::Orders,
     invoices::{self, CREDIT_NOTE, Invoice},
-    opened_returns::Lacking,
     product_key_text,
     tally::Tally,
+    unreturned::{self, Unreturned},
     view,
 };
 use crate::domain::trade::types::orders::{CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine};
@@ -25,7 +25,7 @@ use medproof_platform::{
     submit::{Submitter, call::MemberRequest},
 };
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Issues a credit note as the seller of the order with this number or ID.
 pub async fn create(
@@ -70,6 +70,7 @@ fn describe(mut note: Invoice) -> Option<CreditNote> {
 /// Validates a new credit note, and gives its lines the prices at which they were billed.
 fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, Problem> {
     let credit = Credit::new(orders, order)?;
+    let number = invoices::checked_number(orders, order, &new.number)?;
     let credit = match new.lines.clone() {
         Some(lines) => credit.for_lines(invoices::checked_lines(orders, order, lines)?)?,
         None => credit.for_returns()?,
@@ -77,7 +78,6 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
     if credit.is_empty() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.credit-nothing"));
     }
-    let number = invoices::checked_number(orders, order, &new.number)?;
     let Credit { lines, deductions, .. } = credit;
     Ok(json!({ CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions }))
 }
@@ -111,30 +111,38 @@ impl<'a> Credit<'a> {
         self.lines.is_empty() && self.deductions.is_empty()
     }
 
-    /// Credits the invoiced goods that have come back, down to single units.
+    /// Credits the invoiced goods that the seller has got back, down to single units.
     fn for_returns(mut self) -> Result<Self, Problem> {
         let index = &self.orders.index();
         let tally = Tally::of(self.orders, self.order)?;
-        for line in invoices::differences(&view::lines(index, self.order, &tally)?, &self.open, -1) {
+        let unreturned = unreturned::of_order(index, &tally, self.order.head.buyer)?;
+        let mut progress = view::lines(index, self.order, &tally)?;
+        for line in &mut progress {
+            line.received += unreturned.get(&line.product).map_or(0, |it| it.packs);
+        }
+        for line in invoices::differences(&progress, &self.open, -1) {
             self.take(&line)?;
         }
-        let lacking = tally.lacking_units(index, self.order.head.buyer)?;
-        for product in BTreeSet::from_iter(lacking.keys().chain(self.earlier.keys())) {
-            self.deductions.extend(self.deduct(product, lacking.get(product).copied()));
+        // Like returned packs, returned units wait until the packs that the buyer has are billed.
+        for unbilled in invoices::differences(&progress, &self.open, 1) {
+            self.earlier.remove(&unbilled.product);
+        }
+        for (product, goods) in unreturned {
+            self.deductions.extend(self.deduct(&product, goods));
         }
         Ok(self)
     }
 
     /// Brings a product's deduction up to date. It grows only by what this note's packs are worth.
-    fn deduct(&self, product: &str, lacking: Option<Lacking>) -> Option<Deduction> {
+    fn deduct(&self, product: &str, goods: Unreturned) -> Option<Deduction> {
         let taken = || self.lines.iter().filter(|it| it.product == product);
         let last = self.earlier.get(product).cloned().or_else(|| {
             let price = taken().min_by_key(|it| invoices::price_of(it))?.price.clone();
-            Some(Deduction { product: product.into(), pack_size: lacking?.size, price, before: 0, after: 0 })
+            Some(Deduction { product: product.into(), pack_size: goods.size, price, before: 0, after: 0 })
         })?;
         let packs: u64 = taken().map(|it| u64::from(it.quantity.get())).sum();
         let limit = u64::from(last.after) + packs * u64::from(last.pack_size.get());
-        last.changed_to(lacking.map_or(0, |it| it.in_packs_of(last.pack_size)).min(limit))
+        last.changed_to(goods.units_in(last.pack_size).min(limit))
     }
 
     /// Credits whole packs. A line that cancels everything billed at its price also ends the deduction at that price.

@@ -20,6 +20,16 @@ impl Flows {
     pub(super) const fn lacking(&self) -> u64 {
         self.shipped.saturating_sub(self.received + self.taken_back.saturating_sub(self.returned))
     }
+
+    /// Returns the returned packs that the seller has not taken back, without those that it never shipped as this batch.
+    pub(super) const fn not_back(&self) -> u64 {
+        self.returned.saturating_sub(self.taken_back + self.received.saturating_sub(self.shipped))
+    }
+
+    /// Returns the packs that the seller has taken back, although the buyer has neither returned nor refused them.
+    pub(super) const fn unannounced(&self) -> u64 {
+        self.taken_back.saturating_sub(self.returned + self.shipped.saturating_sub(self.received))
+    }
 }
 
 /// The flows by ordered product, batch number in upper case, and whether the ledger has them.

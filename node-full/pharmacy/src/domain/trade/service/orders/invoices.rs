@@ -165,6 +165,7 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDoc
     let progress = view::describe(orders, order)?;
     let earlier = net(orders, &order.head)?;
     require_documents(order, &earlier)?;
+    let number = Some(checked_number(orders, order, &new.number)?);
     // Packs that were shipped before a cancellation must still be paid for.
     if order.cancellation.is_some() && progress.lines.iter().all(|line| line.in_transit + line.received == 0) {
         return Err(order.problem(Code::RequestOrderCancelled));
@@ -174,7 +175,6 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDoc
         return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-nothing"));
     }
     let mut lines = checked_lines(orders, order, lines)?;
-    let number = Some(checked_number(orders, order, &new.number)?);
     let prices: HashMap<_, _> = progress.lines.into_iter().map(|line| (line.product, line.price)).collect();
     for line in lines.iter_mut().filter(|line| line.price.is_none()) {
         let product = product_key_text(&orders.index(), order.head.buyer, &line.product)?;

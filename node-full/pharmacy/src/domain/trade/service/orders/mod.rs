@@ -26,6 +26,7 @@ pub mod statement;
 mod store;
 pub mod summary;
 mod tally;
+mod unreturned;
 pub mod view;
 
 use self::store::OUTSIDE_ORDERS;

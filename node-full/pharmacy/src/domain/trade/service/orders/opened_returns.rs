@@ -5,11 +5,9 @@ use crate::domain::pack_history::HistoryReader;
 use medproof_core::{
     coverage::is_same_lot,
     identity::{PackId, ProductCode},
-    log::LeafIndex,
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::{names, problem::Problem};
-use std::num::NonZeroU32;
 
 /// A batch whose counted returns include an opened pack.
 pub(super) struct OpenedReturn<'a> {
@@ -19,43 +17,6 @@ pub(super) struct OpenedReturn<'a> {
     pub(super) loose: i64,
     /// Whether the parties' packs do not show these units, because both have already counted an opened one.
     pub(super) is_extra: bool,
-}
-
-/// The base units that returned packs lack.
-#[derive(Clone, Copy)]
-pub(super) struct Lacking {
-    pub(super) units: u64,
-    /// The units of a full pack.
-    pub(super) size: NonZeroU32,
-}
-
-impl Lacking {
-    /// Converts the units to the same share of packs of another size.
-    pub(super) fn in_packs_of(self, size: NonZeroU32) -> u64 {
-        self.units.saturating_mul(size.get().into()).div_ceil(self.size.get().into())
-    }
-}
-
-/// Lists what the opened packs among an order's returns lack, each with its product's code.
-pub(super) fn lacking(
-    index: &LedgerIndex<'_>,
-    counted: &Statement,
-    on_ledger: &[(PackId, LeafIndex)],
-) -> Result<Vec<(String, Lacking)>, Problem> {
-    let mut found = Vec::new();
-    let mut add = |code: String, units: u32, size: u32| {
-        found.extend(NonZeroU32::new(size).map(|size| (code, Lacking { units: units.into(), size })));
-    };
-    for (batch, (loose, size)) in counted.batches.iter().filter_map(|it| Some((it, it.opened?))) {
-        add(batch.product.clone(), size.saturating_sub(loose), size);
-    }
-    let mut reader = HistoryReader::new(index);
-    for (pack, position) in on_ledger {
-        for (_, taken, full) in reader.read(pack)?.opened_returns.into_iter().filter(|it| it.0 == *position) {
-            add(names::product_text(&pack.product), taken.into(), full.into());
-        }
-    }
-    Ok(found)
 }
 
 /// Compares the parties' returns in units. `removed` has the scanned boxes, each with whether it went back.

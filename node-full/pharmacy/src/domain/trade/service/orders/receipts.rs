@@ -16,6 +16,7 @@ use super::{
 use crate::domain::{
     medicines::service::{own, pack_contents},
     money::Money,
+    pack_history::{HistoryReader, has_loose_returns},
     trade::types::orders::Supplier,
 };
 use medproof_basics::{
@@ -25,7 +26,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::Digest,
-    identity::{Lot, MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
 };
 use medproof_ledger::{local_changes::LocalChange, node::Node};
@@ -111,24 +112,39 @@ impl Purchase {
         Ok(Self { orders, order })
     }
 
-    /// Names the member's recent orders with packs of a batch that patients have had, newest first.
+    /// Names the member's recent orders from which returned units of a batch can be, newest first. That is the order of
+    /// their box, if `origin` names it. Else it is those whose packs patients have returned units from, or else have had.
     pub(crate) fn with_dispensed(
         node: &Node,
         member: MemberId,
-        product: &ProductCode,
-        lot: &Lot,
+        (product, lot): (&ProductCode, &Lot),
+        origin: Option<&PackId>,
     ) -> Result<Vec<String>, Problem> {
         let orders = &Orders::read(node)?;
+        let index = &orders.index();
         let code = product_text(product);
-        let mut found = Vec::new();
+        let mut histories = HistoryReader::new(index);
+        let (mut with_returns, mut others) = (Vec::new(), Vec::new());
         for head in orders.newest(member, None).take(MAX_SEARCHED_ORDERS) {
             let order = Order::load(orders, head?)?;
-            if order.head.buyer == member && order.lines().unwrap_or_default().iter().any(|it| it.product == code) {
-                let purchase = Self { orders: Orders::read(node)?, order };
-                found.extend((purchase.dispensed_of(product, lot)? > 0).then(|| purchase.name()));
+            if order.head.buyer != member || order.lines().unwrap_or_default().iter().all(|it| it.product != code) {
+                continue;
             }
+            let tally = Tally::of(orders, &order)?;
+            let mut packs = tally.dispensed_packs(index)?;
+            packs.retain(|(pack, its)| pack.product == *product && its.is_same(lot));
+            let name = order.number().unwrap_or_else(|| order.id_text());
+            if packs.iter().any(|(pack, _)| origin == Some(pack)) {
+                return Ok(vec![name]);
+            }
+            let mut has_returns = false;
+            for (pack, _) in &packs {
+                has_returns |= has_loose_returns(index.view(), pack)?
+                    && histories.read(pack)?.dispensings.iter().any(|it| it.head.member == member);
+            }
+            (if has_returns { &mut with_returns } else { &mut others }).extend((!packs.is_empty()).then_some(name));
         }
-        Ok(found)
+        Ok(if with_returns.is_empty() { others } else { with_returns })
     }
 
     /// Returns true if `number` is this order's number or ID.

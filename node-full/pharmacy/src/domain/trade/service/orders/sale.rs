@@ -3,7 +3,8 @@
 use super::{
     Order, OrderRole,
     compare::{Allowance, Direction},
-    find,
+    disputes, find,
+    flows::sum_flows,
     index::Orders,
     movement::wrong_supplier,
     product_key,
@@ -95,6 +96,13 @@ impl Sale {
         let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
         let progress = tally.progress(&self.orders.index(), self.order.head.buyer, &|_| true)?;
         Ok(progress.values().map(|it| -it.counted_in_transit.min(0)).sum())
+    }
+
+    /// Pairs each batch that the seller has taken back unannounced with each one that is still on its way back.
+    pub(crate) fn disputed_returns(&self, rows: &impl Readable) -> Result<Vec<(String, String)>, Problem> {
+        let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        let all = disputes::list(&self.order, &sum_flows(&self.orders, &tally)?).into_iter();
+        Ok(all.filter(|it| it.is_return).map(|it| (it.shipped_lot, it.received_lot)).collect())
     }
 
     /// Lists the batches of which the seller has taken back more units than the buyer's opened pack had.

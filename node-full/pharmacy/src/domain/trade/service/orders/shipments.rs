@@ -98,7 +98,9 @@ pub(crate) fn between_parties(
         for it in batches {
             let is_its = product_key_text(&orders.index(), order.head.buyer, &it.product)? == product_text(&code);
             if is_its && !it.has_serials && is_same_lot(&it.lot, lot.as_str()) {
-                let is_disputed = disputes.iter().any(|one| (&one.product, &one.shipped_lot) == (&it.product, &it.lot));
+                let is_disputed = disputes
+                    .iter()
+                    .any(|one| !one.is_return && (&one.product, &one.shipped_lot) == (&it.product, &it.lot));
                 let own = flows.get(&(names::product(&it.product)?, it.lot.to_ascii_uppercase(), false));
                 let lacking = own.filter(|_| is_disputed).map_or(it.in_transit, Flows::lacking);
                 found.insert((id, it.product, it.lot, lacking + it.returning));
@@ -132,7 +134,7 @@ fn describe(orders: &Orders, order: &Order, tally: &Tally, flows: &FlowsByBatch)
             has_serials: *has_serials,
             shipped: it.shipped,
             in_transit: it.lacking().min(total.in_transit),
-            returning: if *has_serials { returning } else { returning.min(total.counted_returning) },
+            returning: if *has_serials { returning } else { returning.min(total.counted_returning).max(it.not_back()) },
             returning_units: opened.and_then(|it| u64::try_from(it.loose).ok()).filter(|units| *units > 0),
             taken_back: it.taken_back,
             lot: it.lot.clone(),

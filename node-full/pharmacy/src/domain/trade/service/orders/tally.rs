@@ -8,7 +8,7 @@ use super::{
     document::text_field,
     index::{Orders, RETURNS},
     movement_reader::{LoggedEvent, MovementReader},
-    opened_returns::{self, Lacking, OpenedReturn},
+    opened_returns::{self, OpenedReturn},
     product_key,
     statement::Statement,
     store,
@@ -36,7 +36,7 @@ pub(super) struct Tally {
     packs: HashMap<PackId, bool>,
     returned: Vec<PackId>,
     /// The log index of each return of a pack with a serial, to the seller or as a recorded box.
-    return_events: Vec<(PackId, LeafIndex)>,
+    pub(super) return_events: Vec<(PackId, LeafIndex)>,
     /// The returned packs that the seller has not received.
     pub(super) returning: Vec<PackId>,
     /// The statements of an order between members.
@@ -63,10 +63,12 @@ pub(super) struct Progress {
     pub(super) counted_in_transit: i64,
     /// The packs that have gone back off the ledger, and that the seller has not taken back.
     pub(super) counted_returning: u64,
+    /// The same, without the loose units that only fill up an opened pack. Negative if the seller has taken back more.
+    pub(super) counted_not_back: i64,
     /// The packs that came on the ledger and went back by count, because patients had returned them.
     returned_by_count: u64,
     /// The opened packs that went back in two parts, on the ledger and by count. `returned` has each once.
-    rejoined: u64,
+    pub(super) rejoined: u64,
 }
 
 impl Tally {
@@ -109,27 +111,6 @@ impl Tally {
     /// Lists the batches whose counted returns include an opened pack.
     pub(super) fn opened_returns(&self) -> Result<Vec<OpenedReturn<'_>>, Problem> {
         opened_returns::compare(&self.seller, &self.buyer, &self.removed)
-    }
-
-    /// Sums the units that the returned packs lack, by the text of their [`product_key`].
-    pub(super) fn lacking_units(
-        &self,
-        index: &LedgerIndex<'_>,
-        buyer: MemberId,
-    ) -> Result<BTreeMap<String, Lacking>, Problem> {
-        // Without the buyer's receipts, the seller's own figures say what has come back.
-        let statement = if self.bookings.is_empty() { &self.seller } else { &self.buyer };
-        let mut sums = BTreeMap::<ProductCode, Lacking>::new();
-        for (code, part) in opened_returns::lacking(index, statement, &self.return_events)? {
-            let key = product_key(index, buyer, &statement.as_ordered(&code)?)?;
-            sums.entry(key).and_modify(|sum| sum.units += part.in_packs_of(sum.size)).or_insert(part);
-        }
-        for (key, progress) in self.progress(index, buyer, &|_| false)? {
-            if let Some(sum) = sums.get_mut(&key) {
-                sum.units = sum.units.saturating_sub(progress.rejoined * u64::from(sum.size.get()));
-            }
-        }
-        Ok(sums.into_iter().map(|(key, sum)| (names::product_text(&key), sum)).collect())
     }
 
     /// Lists the packs from which patients have had something, each with its batch.
@@ -284,7 +265,8 @@ impl Tally {
             // Goods that the buyer has refused at the door come back without a return.
             it.counted_in_transit = sent.cast_signed() - (it.received + it.returned.max(taken_back)).cast_signed();
             it.in_transit = it.counted_in_transit.max(0).unsigned_abs();
-            it.counted_returning = it.returned.min(sent).saturating_sub(taken_back);
+            it.counted_not_back = it.returned.min(sent).cast_signed() - taken_back.cast_signed();
+            it.counted_returning = it.counted_not_back.max(0).unsigned_abs();
         }
         for it in self.opened_returns()? {
             counts.entry(key_of(&it.product)?).or_default().counted_returning += u64::from(it.is_extra);
