@@ -9,7 +9,7 @@ use crate::domain::{
         costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, RECEIPT_OF_ENTRY, ReceivedBatch},
     },
     stock::{
-        counted::service::{corrections::Correction, journal, restatement::SHIFTS},
+        counted::service::{batch::signed, corrections::Correction, journal, restatement::SHIFTS},
         inventory::{service::book::CardRow, types::balance::StockFlows},
         notes::MovementNote,
     },
@@ -26,7 +26,7 @@ use medproof_platform::{
     history,
 };
 use medproof_rules::body::{Act, TradeId, number};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// The meaning of a movement for the costs.
 pub(super) enum Origin {
@@ -137,28 +137,41 @@ impl OriginReader<'_> {
         let lot = if let Act::PackRecord(record) = &body.act { &record.lot } else { &self.row.key.lot };
         let purchase = self.purchase(Position::Log(at.0), lot, receipt, trade)?;
         if purchase.cost.is_none() && matches!(body.act, Act::Receive(_)) {
-            return self.purchase(Position::Log(at.0), lot, receipt, self.shipped_under(&body.act, at)?).map(Some);
+            return Ok(Some(Purchase { cost: self.shipped_cost(&body.act, at, receipt)?, ..purchase }));
         }
         Ok(Some(purchase))
     }
 
-    /// Returns the trade under which the row's packs were shipped, if all have the same.
-    fn shipped_under(&self, receipt: &Act, at: LeafIndex) -> Result<Option<TradeId>, Problem> {
+    /// Returns the average price of the orders under which the row's packs were shipped, if each has one.
+    fn shipped_cost(&self, act: &Act, at: LeafIndex, receipt: Option<Digest>) -> Result<Option<UnitValue>, Problem> {
         let index = self.books.book.index();
-        let mut shipments = BTreeSet::new();
-        for item in items::affected_by(receipt) {
-            let steps = index.custody(&item.path(&index.paths()))?;
-            if history::packs_at(&index, vec![item], at)?.iter().any(|it| it.product == self.row.key.product) {
-                let last = steps.iter().rfind(|(it, step)| *it < at && history::is_sending(step.entry().kind));
-                shipments.extend(last.map(|(it, _)| *it));
+        let [mut of_batch, mut of_others] = [BTreeMap::<_, i64>::new(), BTreeMap::new()];
+        for item in items::affected_by(act) {
+            let Some((shipment, _)) = history::last_journey(&index, &item.path(&index.paths()), at)? else { continue };
+            for pack in
+                history::packs_at(&index, vec![item], at)?.iter().filter(|it| it.product == self.row.key.product)
+            {
+                let is_its = index.lot_of(pack)?.is_some_and(|it| it.lot == self.row.key.lot);
+                let units = if is_its { &mut of_batch } else { &mut of_others };
+                *units.entry(shipment).or_default() += signed(self.contents.size());
             }
         }
-        let mut orders = BTreeSet::new();
-        for shipment in shipments {
+        // The packs may have changed their batch since.
+        let shipments = if of_batch.is_empty() { of_others } else { of_batch };
+        let mut costs = Vec::new();
+        for (shipment, units) in shipments {
             let Act::Ship(fields) = history::act_at(&index, shipment)? else { continue };
-            orders.insert(fields.trade.map_or(Ok(None), |step| self.books.orders.id_of(step))?);
+            let Some(cost) = self.purchase(Position::Log(at.0), &self.row.key.lot, receipt, fields.trade)?.cost else {
+                return Ok(None);
+            };
+            costs.push((cost, units));
         }
-        Ok(orders.pop_first().flatten().filter(|_| orders.is_empty()))
+        let Some((first, _)) = costs.first().copied() else { return Ok(None) };
+        let average = || {
+            let amount = costs.iter().map(|(cost, units)| cost.times(*units)).sum();
+            UnitValue::of_amount(amount, costs.iter().map(|it| it.1).sum())
+        };
+        Ok(Some(if costs.iter().all(|it| it.0 == first) { first } else { average() }))
     }
 
     fn purchase(
