@@ -230,15 +230,21 @@ pub(super) fn cancel(
 pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
     let mut view = node.get(&billing_path(order, INVOICES), &[])?;
     let OrderInvoiceList { invoices } = typed(&view)?;
-    let CreditNoteList { credit_notes, missing, .. } = typed(&node.get(&billing_path(order, CREDIT_NOTES), &[])?)?;
+    let CreditNoteList { credit_notes, missing, unbilled, .. } =
+        typed(&node.get(&billing_path(order, CREDIT_NOTES), &[])?)?;
     let billed = invoices.iter().map(|it| invoice_lines(context, it));
     let credited = credit_notes.iter().map(|it| credit_note_lines(context, it));
     let mut lines = billed.chain(credited).collect::<Vec<_>>().join(&String::new());
+    for it in &unbilled {
+        let name = DisplayNameResolver::new(context).product(it.product.trim_start_matches("1:"));
+        lines.push(context.output.phrase("order.unbilled", &[("name", &name), ("units", &it.units)]));
+    }
     lines.extend((missing > 0).then(|| context.output.phrase("order.missing-documents", &[("count", &missing)])));
     lines.extend(lines.is_empty().then(|| context.output.phrase("word.no-rows", &[])));
     if let Some(fields) = view.as_object_mut() {
         fields.insert("credit_notes".into(), serde_json::json!(credit_notes));
         fields.insert("missing".into(), missing.into());
+        fields.insert("unbilled".into(), json!(unbilled));
     }
     Ok(CommandOutput::lines(lines, view))
 }

@@ -4,7 +4,7 @@ use super::{
     HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code,
     prescriptions::with,
     region, units,
-    wholesale::{SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
+    wholesale::{CASE, SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
 };
 use crate::{stock_balance::fields, test_node::TestNode};
 use serde_json::{Value, json};
@@ -205,6 +205,56 @@ async fn a_credited_return_that_never_happened_is_billed_again() {
     }
     seller.refusal("/v1/orders/PO-1/credit-notes", json!({ "number": "Early" })).await;
     assert_eq!([invoice("I-2").await["total"].take(), credit(seller, "PO-1").await], ["8.00", "3.20"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_used_part_of_a_replaced_pack_shows_until_it_is_billed() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    seller.post("/v1/orders/PO-1/invoices", json!({ "number": "I-1" })).await;
+    buyer.post("/v1/stock/return", loose(6)).await;
+    seller.post(TAKE_BACK, loose(6)).await;
+    seller.post(SHIP, goods("A1", 1)).await;
+    let unbilled = async || fields(&buyer.get("/v1/orders/PO-1/credit-notes").await["unbilled"], &["units"]);
+    assert_eq!(unbilled().await, json!([[4]]));
+    let lines = json!([{ "product": gtin(1), "quantity": 1 }]);
+    seller.post("/v1/orders/PO-1/invoices", json!({ "number": "I-2", "lines": lines })).await;
+    assert_eq!([credit(seller, "PO-1").await, unbilled().await], [json!("4.80"), json!([])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_the_seller_sends_back_is_sold_again() {
+    for (is_opened, is_case) in [(true, false), (false, false), (false, true)] {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        let items = if is_case { json!([CASE]) } else { json!(codes[..2]) };
+        sell(&node, "8", items.clone()).await;
+        seller.post("/v1/orders/PO-8/invoices", json!({ "number": "I-1" })).await;
+        buyer.post("/v1/packs/receive", items.clone()).await;
+        if is_opened {
+            buyer.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 2 }])).await;
+        }
+        let sealed = if is_opened { json!([codes[1]]) } else { items.clone() };
+        let send = async |from: Staff<'_>, to: Staff<'_>| {
+            from.post(&format!("/v1/packs/return?consignee={}", to.member), items.clone()).await;
+            to.post("/v1/packs/receive", sealed.clone()).await;
+        };
+        let before = [seller.amounts().await, buyer.amounts().await];
+        for _ in 0..2 {
+            send(buyer, seller).await;
+            assert!(seller.amounts().await.ends_with(if is_opened { " 1.60" } else { " 0" }));
+            send(seller, buyer).await;
+            assert_eq!([seller.amounts().await, buyer.amounts().await], before);
+            let lines = &seller.get("/v1/purchase-orders/PO-8").await["lines"];
+            assert_eq!(fields(lines, &["received", "returned", "in_transit"]), json!([[2, 0, 0]]));
+            assert_eq!(seller.get("/v1/orders/PO-8/credit-notes").await["due"], Value::Null);
+        }
+        send(buyer, seller).await;
+        assert_eq!(credit(seller, "PO-8").await, if is_opened { "14.40" } else { "16.00" });
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -11,7 +11,7 @@ use medproof_pharmacy::workflows::dispensing::service::counted;
 use serde_json::{Value, json};
 
 pub(super) const WHOLESALER: u32 = 9;
-const CASE: &str = "(00)095040000000000011";
+pub(super) const CASE: &str = "(00)095040000000000011";
 
 /// Buys six packs at 5, the last two of them in a case, and returns their codes.
 pub(super) async fn stock_up(seller: Staff<'_>) -> Vec<String> {
@@ -48,6 +48,20 @@ async fn a_return_reverses_its_own_sale() {
     let receipt = seller.receive(json!([{ "code": codes[0] }, { "code": CASE }])).await;
     assert!(!receipt.to_string().contains("blocked-return"));
     assert_eq!(seller.amounts().await, "0 130 5 0 125 8");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_delivery_for_several_orders_has_the_cost_of_each() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let mut codes = stock_up(seller).await[..3].to_vec();
+    codes.push(pack_code(&gtin(1), "B2", "T1"));
+    seller.receive(json!([{ "code": codes[3] }])).await;
+    for (price, shipped) in [("8", &codes[..2]), ("9", &codes[2..3]), ("20", &codes[3..])] {
+        sell(&node, price, json!(shipped)).await;
+    }
+    buyer.receive(codes.iter().map(|code| json!({ "code": code })).collect()).await;
+    assert_eq!(buyer.amounts().await, "0 45 0 0 45 0");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -4851,13 +4851,18 @@ export interface components {
             /** @description The member's packs on hand at each location. Null if the caller may not read the stock. */
             stock: components["schemas"]["LocationCount"][] | null;
         };
-        /** @description Counted goods that the seller has shipped as one batch, and the buyer has received as another. */
+        /** @description Counted goods that one party has sent as one batch, and the other has received as another. */
         BatchDispute: {
             /**
              * Format: uint32
              * @description The buyer's member ID.
              */
             buyer: number;
+            /**
+             * @description Whether the goods are a return, which the buyer has sent and the seller has taken back.
+             * @default false
+             */
+            is_return: boolean;
             /** @description The order's number. */
             number: string;
             /** @description The product's code, as ordered. */
@@ -5712,7 +5717,7 @@ export interface components {
         CreditNoteList: {
             /** @description The credit notes whose documents this node has, oldest first. Their amounts are positive. */
             credit_notes: components["schemas"]["CreditNote"][];
-            /** @description The returned goods that have not been credited yet. A credit note without `lines` has these. */
+            /** @description The goods that the seller has got back, and not credited yet. A credit note without `lines` has these. */
             due?: components["schemas"]["DueCredit"] | null;
             /**
              * Format: uint
@@ -5721,6 +5726,12 @@ export interface components {
             missing: number;
             /** @description The invoices without the credited packs. One whose packs are all credited is left out. */
             net_invoices: components["schemas"]["OrderInvoice"][];
+            /**
+             * @description The units of opened returns that the buyer has kept without being billed for them. To charge for them, the seller
+             *     bills one more pack and then issues a credit note without `lines`.
+             * @default []
+             */
+            unbilled: components["schemas"]["UnbilledUnits"][];
         };
         /** @description A request to decline a proposal. */
         DeclineRequest: {
@@ -11731,6 +11742,16 @@ export interface components {
             total: number;
             /** @description One page of transfers, newest first. */
             transfers: components["schemas"]["StockTransfer"][];
+        };
+        /** @description Base units, such as tablets, that no invoice covers. */
+        UnbilledUnits: {
+            /** @description The product's code. */
+            product: string;
+            /**
+             * Format: uint64
+             * @description The number of units.
+             */
+            units: number;
         };
         /** @description Request to reverse a dispensing, or a part of it. */
         UndoDispensingRequest: {

@@ -23,6 +23,7 @@ interface Billing {
   rows: (Invoice & Contents & { isCredit?: boolean })[];
   net: Invoice[];
   missing: number;
+  unbilled: Schema<"UnbilledUnits">[];
   due: Schema<"DueCredit"> | null | undefined;
 }
 
@@ -34,6 +35,8 @@ export function Invoices({ order }: { order: Order }): ReactNode {
   const net = query.data?.net ?? [];
   const missing = query.data?.missing ?? 0;
   const due = query.data?.due;
+  const unbilled = query.data?.unbilled ?? [];
+  const lineName = useLineNames(unbilled);
   const isVoid =
     order.comparison === "not-compared" ||
     (order.status === "cancelled" && order.lines.every((line) => shipped(line) === 0));
@@ -77,6 +80,11 @@ export function Invoices({ order }: { order: Order }): ReactNode {
           }
         />
       )}
+      {unbilled.map((line) => (
+        <p key={line.product} className="secondary">
+          {t("unbilled", { name: lineName(line), units: line.units })}
+        </p>
+      ))}
       <Loaded query={query}>
         {({ rows: invoices }) =>
           invoices.length === 0 ? (
@@ -160,9 +168,15 @@ function BilledLines({ contents, currency }: { contents: Contents; currency: Inv
 /** Loads the invoices and credit notes, what those leave of the invoices, and the returns that are still to be credited. */
 async function loadBilling(order: string): Promise<Billing> {
   const request = { params: { path: { order } } };
-  const [{ invoices }, { credit_notes: notes, net_invoices: net, missing, due }] = await Promise.all([
+  const [{ invoices }, { credit_notes: notes, net_invoices: net, missing, due, unbilled }] = await Promise.all([
     body(api.GET("/v1/orders/{order}/invoices", request)),
     body(api.GET("/v1/orders/{order}/credit-notes", request)),
   ]);
-  return { rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))], net, missing, due };
+  return {
+    rows: [...invoices, ...notes.map((note) => Object.assign(note, { isCredit: true }))],
+    net,
+    missing,
+    due,
+    unbilled,
+  };
 }

@@ -139,15 +139,16 @@ export const MESSAGES = defineMessages({
   matchNotChecked: ["The ledger could not be checked.", "未能核验账本记录。"],
   billsTooMany: ["Bills more than was ordered", "开票数量超出订单"],
   billsOtherPrice: ["Price differs from the order", "单价与订单不符"],
-  invoiceFinal: [
-    "The buyer sees the invoice at once. It cannot be changed afterwards.",
-    "提交后采购方即可查看，且不能修改。",
-  ],
+  invoiceFinal: ["The buyer sees it at once. It cannot be changed afterwards.", "提交后采购方即可查看，且不能修改。"],
   sendInvoice: ["Send invoice", "提交发票"],
   invoiceSent: ["Invoice sent", "发票已提交"],
   creditNote: ["Credit note", "红字发票"],
   credited: ["All packs credited", "数量已全部冲红"],
   creditDue: ["Returned goods have not been credited yet.", "有退货尚未开具红字发票。"],
+  unbilled: [
+    "{name}: loose units that the buyer has kept, and that are not billed: {units}. To charge for them, the seller bills their packs, and then credits the returns.",
+    "{name}：采购方留用但未开票的拆零数量为 {units}。如需收取货款，供应商先为相应包装开票，再按退货冲红。",
+  ],
   creditReturns: ["Credit the returns", "按退货冲红"],
   creditWholePacks: [
     "The packs that you enter here are credited in full, whether or not they came back.",

@@ -12,6 +12,7 @@ mod holding;
 mod movements;
 mod origin;
 mod removals;
+mod resales;
 mod resized;
 mod statement;
 pub mod types;

@@ -1,10 +1,12 @@
 //! Finds the write-offs, returns and shipments that a row of the stock card makes or reverses.
 //!
 //! A shipment under an order, or out of the network, is a sale. Goods that come back reverse the movement with which they left.
+//! A customer's return that is sent back to it is sold again, at the same price.
 
 use super::{
     movements::{Books, position},
     origin::OriginReader,
+    resales::Resales,
 };
 use crate::domain::{
     money::{Money, UnitValue},
@@ -15,8 +17,8 @@ use crate::domain::{
     },
     trade::service::{orders, orders::statement::SALES, returns::OriginCheck},
 };
-use medproof_core::log::LeafIndex;
-use medproof_ledger::items;
+use medproof_core::{identity::PackId, log::LeafIndex};
+use medproof_ledger::items::{self, CanonicalItem};
 use medproof_platform::{api::problem::Problem, history};
 use medproof_rules::body::Act;
 use std::collections::BTreeMap;
@@ -52,16 +54,24 @@ impl OriginReader<'_> {
                 Ok(vec![self.counted_sale(number, units)?.unwrap_or(Removal { left_at, units, kind })])
             }
             Position::Log(at) if flows.returned > 0 => {
-                Ok(vec![self.shipment(at, -std::mem::take(&mut flows.returned))?])
+                let mut rest = std::mem::take(&mut flows.returned);
+                let mut found = Vec::new();
+                for (sold_at, units) in self.rejected_returns(LeafIndex(at))? {
+                    let units = signed(units).min(rest);
+                    rest -= units;
+                    found.push(self.shipment([at, sold_at], -units)?);
+                }
+                found.extend((rest > 0).then(|| self.shipment([at, at], -rest)).transpose()?);
+                Ok(found)
             }
             Position::Log(at) if flows.returned < 0 || flows.received > 0 => {
                 let mut found = Vec::new();
-                for (left_at, units) in self.earlier_shipments(LeafIndex(at))? {
+                for (positions, units) in self.earlier_shipments(LeafIndex(at))? {
                     let units = signed(units).min(flows.received - flows.returned);
                     let cancelled = units.min(-flows.returned);
                     flows.returned += cancelled;
                     flows.received -= units - cancelled;
-                    found.push(self.shipment(left_at, units)?);
+                    found.push(self.shipment(positions, units)?);
                 }
                 Ok(found)
             }
@@ -84,9 +94,10 @@ impl OriginReader<'_> {
         RemovalKind::Sale(price.and_then(|it| Price::new(it, currency, None).unit_value(self.contents, currency)))
     }
 
-    fn shipment(&self, at: u64, units: i64) -> Result<Removal, Problem> {
+    /// Describes goods that left with the event `at`, on the terms of the event `sold_at`.
+    fn shipment(&self, [at, sold_at]: [u64; 2], units: i64) -> Result<Removal, Problem> {
         let books = self.books;
-        let act = history::act_at(&books.book.index(), LeafIndex(at))?;
+        let act = history::act_at(&books.book.index(), LeafIndex(sold_at))?;
         let mut kind = if matches!(act, Act::ShipOutside(_)) { RemovalKind::OutsideSale } else { RemovalKind::Return };
         if let Act::Ship(fields) = act
             && let Some(step) = fields.trade.filter(|_| fields.consignee != books.member)
@@ -99,8 +110,8 @@ impl OriginReader<'_> {
         Ok(Removal { left_at: Position::Log(at), units, kind })
     }
 
-    /// Counts the row's units that the event `at` brings back, by the event with which the member sent them.
-    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<u64, u64>, Problem> {
+    /// Counts the row's units that the event `at` brings back, by the events with which the member sent and sold them.
+    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<[u64; 2], u64>, Problem> {
         let index = self.books.book.index();
         let act = history::act_at(&index, at)?;
         let mut returned = Vec::new();
@@ -116,17 +127,44 @@ impl OriginReader<'_> {
             };
             returned.extend(is_back.then_some(item));
         }
+        let mut resales = Resales::new(&index, self.books.member);
         let mut origin = OriginCheck::new(&index, self.books.member, at);
         let mut counts = BTreeMap::new();
-        let mut past = PastContents::default();
-        for pack in history::packs_at(&index, returned, at)?.iter().filter(|it| it.product == self.row.key.product) {
-            if index.lot_of(pack)?.is_some_and(|it| it.lot == self.row.key.lot)
-                && let Some(left_at) = origin.last_sending(pack)?
-            {
-                let (full, left) = past.read(&index, pack, at)?;
-                *counts.entry(left_at).or_default() += self.contents.size() * u64::from(left) / u64::from(full.max(1));
+        for (pack, units) in self.packs_of_row(returned, at)? {
+            if let Some(left_at) = origin.last_sending(&pack)? {
+                let sold_at = resales.original_sale(&pack, left_at)?.unwrap_or(left_at);
+                *counts.entry([left_at, sold_at]).or_default() += units;
             }
         }
         Ok(counts)
+    }
+
+    /// Counts the row's units that the event `at` sends back to the customer who had returned them, by their shipment.
+    fn rejected_returns(&self, at: LeafIndex) -> Result<BTreeMap<u64, u64>, Problem> {
+        let index = self.books.book.index();
+        let mut resales = Resales::new(&index, self.books.member);
+        let act = history::act_at(&index, at)?;
+        let items = if matches!(act, Act::Return(_)) { items::affected_by(&act) } else { Vec::new() };
+        let mut counts = BTreeMap::new();
+        for (pack, units) in self.packs_of_row(items, at)? {
+            if let Some(sold_at) = resales.original_sale(&pack, at.0)? {
+                *counts.entry(sold_at).or_default() += units;
+            }
+        }
+        Ok(counts)
+    }
+
+    /// Lists the row's packs among `items`, each with its units at the event `at`.
+    fn packs_of_row(&self, items: Vec<CanonicalItem>, at: LeafIndex) -> Result<Vec<(PackId, u64)>, Problem> {
+        let index = self.books.book.index();
+        let mut past = PastContents::default();
+        let mut found = Vec::new();
+        for pack in history::packs_at(&index, items, at)?.into_iter().filter(|it| it.product == self.row.key.product) {
+            if index.lot_of(&pack)?.is_some_and(|it| it.lot == self.row.key.lot) {
+                let (full, left) = past.read(&index, &pack, at)?;
+                found.push((pack, self.contents.size() * u64::from(left) / u64::from(full.max(1))));
+            }
+        }
+        Ok(found)
     }
 }

@@ -233,6 +233,20 @@ pub struct CreditNoteList {
     /// The goods that the seller has got back, and not credited yet. A credit note without `lines` has these.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due: Option<DueCredit>,
+    /// The units of opened returns that the buyer has kept without being billed for them. To charge for them, the seller
+    /// bills one more pack and then issues a credit note without `lines`.
+    #[serde(default)]
+    pub unbilled: Vec<UnbilledUnits>,
+}
+
+/// Base units, such as tablets, that no invoice covers.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct UnbilledUnits {
+    /// The product's code.
+    pub product: String,
+    /// The number of units.
+    pub units: u64,
 }
 
 /// A credit note.

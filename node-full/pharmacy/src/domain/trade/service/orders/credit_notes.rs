@@ -16,7 +16,9 @@ use super::{
     unreturned::{self, Unreturned},
     view,
 };
-use crate::domain::trade::types::orders::{CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine};
+use crate::domain::trade::types::orders::{
+    CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine, UnbilledUnits,
+};
 use medproof_basics::code::Code;
 use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
@@ -50,6 +52,7 @@ pub fn list(node: &Node, member: MemberId, name: &str) -> Result<CreditNoteList,
         missing: notes.iter().filter(|it| it.lines.is_none()).count(),
         credit_notes: notes.into_iter().filter_map(describe).collect(),
         net_invoices: net.into_iter().filter_map(invoices::describe).collect(),
+        unbilled: due.as_ref().map(|it| it.unbilled.clone()).unwrap_or_default(),
         due: due.filter(|it| !it.is_empty()).map(|it| DueCredit {
             total: deduction::total(&it.lines, &it.deductions, order.currency()),
             loose_units: it.deductions.iter().map(|it| it.describe(order.currency())).collect(),
@@ -92,6 +95,8 @@ struct Credit<'a> {
     earlier: BTreeMap<String, Deduction>,
     lines: Vec<NewOrderLine>,
     deductions: Vec<Deduction>,
+    /// The units that did not come back with their packs, and that no deduction covers.
+    unbilled: Vec<UnbilledUnits>,
 }
 
 impl<'a> Credit<'a> {
@@ -104,7 +109,7 @@ impl<'a> Credit<'a> {
             earlier.insert(product_key_text(&orders.index(), order.head.buyer, &deduction.product)?, deduction);
         }
         earlier.retain(|_, it| it.after > 0);
-        Ok(Self { orders, order, open, earlier, lines: Vec::new(), deductions: Vec::new() })
+        Ok(Self { orders, order, open, earlier, lines: Vec::new(), deductions: Vec::new(), unbilled: Vec::new() })
     }
 
     const fn is_empty(&self) -> bool {
@@ -115,7 +120,7 @@ impl<'a> Credit<'a> {
     fn for_returns(mut self) -> Result<Self, Problem> {
         let index = &self.orders.index();
         let tally = Tally::of(self.orders, self.order)?;
-        let unreturned = unreturned::of_order(index, &tally, self.order.head.buyer)?;
+        let mut unreturned = unreturned::of_order(index, &tally, self.order.head.buyer)?;
         let mut progress = view::lines(index, self.order, &tally)?;
         for line in &mut progress {
             line.received += unreturned.get(&line.product).map_or(0, |it| it.packs);
@@ -124,11 +129,16 @@ impl<'a> Credit<'a> {
             self.take(&line)?;
         }
         // Like returned packs, returned units wait until the packs that the buyer has are billed.
-        for unbilled in invoices::differences(&progress, &self.open, 1) {
-            self.earlier.remove(&unbilled.product);
+        for line in invoices::differences(&progress, &self.open, 1) {
+            unreturned.remove(&line.product);
         }
         for (product, goods) in unreturned {
-            self.deductions.extend(self.deduct(&product, goods));
+            let change = self.deduct(&product, goods);
+            let last = change.as_ref().or(self.earlier.get(&product));
+            let units = goods.units_in(last.map_or(goods.size, |it| it.pack_size));
+            let units = units.saturating_sub(last.map_or(0, |it| it.after.into()));
+            self.unbilled.extend((units > 0).then_some(UnbilledUnits { product, units }));
+            self.deductions.extend(change);
         }
         Ok(self)
     }

@@ -53,6 +53,26 @@ impl<'a> MovementReader<'a> {
         self.first_movement(positions.into_iter().filter(|position| *position > after))
     }
 
+    /// Finds the return with which the consignee of the return `event` has sent an item back again, unless it cancelled that.
+    pub(super) fn rejection(
+        &mut self,
+        item: &CanonicalItem,
+        event: &LoggedEvent,
+    ) -> Result<Option<Rc<LoggedEvent>>, Problem> {
+        let mut after = event.position;
+        while let Some(next) = self.next_movement(item, after)? {
+            after = next.position;
+            match &next.body.act {
+                Act::Receive(_) => {}
+                Act::ShipCancel(_) if next.member != event.member => {}
+                _ if self.next_movement(item, after)?.is_some_and(|it| matches!(it.body.act, Act::ShipCancel(_))) => {}
+                Act::Return(fields) if fields.consignee == event.member => return Ok(Some(next)),
+                _ => break,
+            }
+        }
+        Ok(None)
+    }
+
     fn first_movement(
         &mut self,
         positions: impl Iterator<Item = LeafIndex>,

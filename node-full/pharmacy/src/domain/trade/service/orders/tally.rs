@@ -1,7 +1,8 @@
 //! Counts the packs that were shipped, received and returned under an order.
 //!
 //! The counts come from the ledger and from the parties' statements, so both parties get the same figures. A shipment belongs to the order if it names
-//! the order or one of its steps. Its receipt, cancellation or return counts whether or not it names the order.
+//! the order or one of its steps. Its receipt, cancellation or return counts whether or not it names the order. A return that the seller sends
+//! back again does not count.
 
 use super::{
     Order,
@@ -21,13 +22,17 @@ use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     log::LeafIndex,
 };
-use medproof_ledger::{documents, index::LedgerIndex, items::affected_by};
+use medproof_ledger::{
+    documents,
+    index::LedgerIndex,
+    items::{CanonicalItem, affected_by},
+};
 use medproof_platform::{
     api::{names, problem::Problem},
     history,
 };
 use medproof_rules::body::{Act, TradeId, number};
-use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, hash_map::Entry};
 
 /// The goods of one order.
 #[derive(Default)]
@@ -169,7 +174,7 @@ impl Tally {
                     }
                 }
                 Act::Return(fields) if is_by_buyer && head.seller == Some(fields.consignee) => {
-                    tally.add_return(&mut reader, &event)?;
+                    tally.add_return((orders, order), &mut reader, &event)?;
                 }
                 _ => {}
             }
@@ -322,10 +327,18 @@ impl Tally {
         Ok(())
     }
 
-    fn add_return(&mut self, reader: &mut MovementReader<'_>, event: &LoggedEvent) -> Result<(), Problem> {
+    fn add_return(
+        &mut self,
+        sale: (&Orders, &Order),
+        reader: &mut MovementReader<'_>,
+        event: &LoggedEvent,
+    ) -> Result<(), Problem> {
         for item in affected_by(&event.body.act) {
             let mut packs = reader.packs_at(item.clone(), event.position)?;
             packs.retain(|pack| self.packs.contains_key(pack));
+            let sent_back = rejected(sale, reader, (&item, &packs), event)?;
+            packs.retain(|pack| !sent_back.contains_key(pack));
+            self.packs.extend(sent_back);
             if packs.is_empty() {
                 continue;
             }
@@ -394,11 +407,37 @@ impl Tally {
     }
 }
 
+/// Finds those `packs` of a returned item that the seller has sent back to the buyer, each with whether it has arrived.
+fn rejected(
+    (orders, order): (&Orders, &Order),
+    reader: &mut MovementReader<'_>,
+    (item, packs): (&CanonicalItem, &[PackId]),
+    event: &LoggedEvent,
+) -> Result<HashMap<PackId, bool>, Problem> {
+    let mut found = HashMap::new();
+    let wanted: HashSet<_> = packs.iter().collect();
+    // The seller may have taken single packs out of a case.
+    let case = Some(item.clone()).filter(|it| matches!(it, CanonicalItem::Unit(_)));
+    for item in case.into_iter().chain(packs.iter().cloned().map(CanonicalItem::Pack)) {
+        let Some(rejection) = reader.rejection(&item, event)? else { continue };
+        let has_arrived = match reader.next_movement(&item, rejection.position)?.as_ref().map(|it| &it.body.act) {
+            Some(Act::Receive(fields)) if belongs_to_other_order(orders, fields.trade, order)? => continue,
+            Some(_) => true,
+            None => history::arrived_with_return(reader.index, &item, rejection.position)?,
+        };
+        let sent = reader.packs_at(item, rejection.position)?.into_iter();
+        found.extend(sent.filter(|it| wanted.contains(it)).map(|pack| (pack, has_arrived)));
+    }
+    Ok(found)
+}
+
 /// Returns a number that grows with each event or booking that can change a delivered or cancelled order.
 pub(super) fn revision(orders: &Orders, order: &Order) -> Result<u64, Problem> {
     let head = &order.head;
-    let last_return = RETURNS.under(&orders.rows, &head.buyer).descending().first()?;
-    let returns = last_return.map_or(0, |((_, position), ())| position.0);
+    let mut returns = 0;
+    for party in head.parties() {
+        returns += RETURNS.under(&orders.rows, &party).descending().first()?.map_or(0, |((_, at), ())| at.0);
+    }
     let arrived = head.steps.len() - orders.missing_steps(head)?;
     Ok(returns
         + (arrived + related_events(orders, order)?.len() + store::bookings(&orders.rows, head.id)?.len()) as u64)
