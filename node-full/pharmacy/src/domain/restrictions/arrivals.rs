@@ -1,7 +1,7 @@
 //! Packs that must go into quarantine on arrival: those that a customer has returned as faulty, and those that their
 //! receiver has confirmed as suspect.
 //!
-//! The quarantine is a second event. Until the ledger has it, [`awaiting_quarantine`] blocks the packs.
+//! The quarantine is a second event. Until the ledger has it, `awaiting_quarantine` blocks the packs.
 
 use super::{
     boxes,

@@ -3,7 +3,7 @@
 //! A credit note is a `sale` step whose document has its number in `credit_note`. It has no `number`, so that an earlier
 //! release does not read it as another invoice.
 //!
-//! An opened pack that comes back is taken off whole, as on the order. A [`Deduction`] keeps the price of its missing units.
+//! An opened pack that comes back is taken off whole, as on the order. A deduction keeps the price of its missing units.
 
 use super::{
     Order, OrderRole,
