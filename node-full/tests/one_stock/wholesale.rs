@@ -259,6 +259,7 @@ async fn a_faulty_return_that_a_document_receives_is_quarantined_too() {
     seller.post("/epcis/events", event).await;
     let onward = format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}");
     assert_eq!(seller.refusal(&onward, json!([codes[0]])).await, "node.stock.held");
+    assert_eq!(on_hand_and_usable(seller).await, [60, 50]);
     node.app.services.resume_jobs().await;
     assert_eq!(on_hand_and_usable(seller).await, [60, 50]);
 }

@@ -4,6 +4,7 @@
 //! that a hold event covered, and drops the note once the pack's leaves no longer show that hold.
 
 use super::book::StockBook;
+use crate::domain::restrictions::arrivals;
 use medproof_basics::{
     clock::day_of,
     db::{Json, Table, Transaction},
@@ -116,7 +117,26 @@ pub(crate) fn packs_on_hold(node: &Node, rows: &Projected, member: MemberId) -> 
         }
     }
     rows.remove_outdated(node, NOTES, &ended, |note| note.position)?;
+    add_awaited_quarantines(node, &index, member, &mut packs)?;
     Ok(packs)
+}
+
+/// Adds the packs that arrived in doubt, and whose quarantine is not on the ledger yet.
+fn add_awaited_quarantines(
+    node: &Node,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    packs: &mut Vec<PackOnHold>,
+) -> Result {
+    for pack in BTreeSet::from_iter(arrivals::awaiting_quarantine(index, member)?) {
+        let state = EffectiveState::of(index, &pack)?.filter(|it| it.holder == member && it.holds == 0);
+        let Some((state, leaf)) = state.zip(index.lot_of(&pack)?) else { continue };
+        let (reason, day) = (PackHoldReason::Quality as u8, day_of(node.clock().now()).0);
+        let note = HoldNote { reason, day, is_by_contract: false, position: index.view().log_size().0 };
+        let state = EffectiveState { holds: HoldFlags::QUARANTINE, ..state };
+        packs.push(PackOnHold { pack, lot: leaf.lot, state, notes: vec![(HoldFlags::QUARANTINE, note)] });
+    }
+    Ok(())
 }
 
 /// Returns the mark of a pack that is still in the quarantine into which a stocktake put it.
