@@ -156,26 +156,15 @@ impl StoreView {
     /// Builds the minimal proof for `paths`, which can be in any order. Returns `None` if `paths` is empty or exceeds
     /// the limit for one proof.
     ///
-    /// The proof's root is recomputed and checked, so the store never returns a proof that a client would reject.
+    /// Every row in the proof is verified against the root, so the store never returns a proof that a client would reject.
     pub fn prove(&self, paths: &[Path]) -> Result<Option<StateProof>, StoreError> {
-        let proof = state::prove(StoredSubtree::whole(self), paths)?;
-        proof.map(|proof| self.verify_root(proof, StateProof::root)).transpose()
+        state::prove(StoredSubtree::whole(self), paths)
     }
 
     /// Builds the minimal proof for `paths` and for all leaves under the prefix `bucket`. Returns `None` if that
     /// exceeds the limits for one proof.
     pub fn prove_bucket(&self, bucket: &Prefix, paths: &[Path]) -> Result<Option<BucketProof>, StoreError> {
-        let proof = state::prove_bucket(StoredSubtree::whole(self), bucket, paths)?;
-        proof.map(|proof| self.verify_root(proof, |proof| proof.as_state_proof().root())).transpose()
-    }
-
-    fn verify_root<P>(
-        &self,
-        proof: P,
-        root: impl Fn(&P) -> Result<NodeHash, state::StateProofError>,
-    ) -> Result<P, StoreError> {
-        let is_valid = root(&proof) == Ok(self.state_root());
-        if is_valid { Ok(proof) } else { Err(StoreError::damaged(NodeKey::ROOT.record(), DamageKind::Contradicts)) }
+        state::prove_bucket(StoredSubtree::whole(self), bucket, paths)
     }
 
     /// Returns the number of log entries.
@@ -435,7 +424,7 @@ impl StateTreeReader for StoreView {
     }
 
     fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
-        self.0.cache.node(&expected.hash, || HashedNode::new(StateTreeReader::node(self, key)?, key, expected))
+        self.0.cache.node((key, &expected.hash), || HashedNode::new(StateTreeReader::node(self, key)?, key, expected))
     }
 
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError> {
@@ -443,7 +432,7 @@ impl StateTreeReader for StoreView {
     }
 
     fn bucket(&self, key: &NodeKey, summary: &SubtreeSummary) -> Result<Arc<HashedBucket>, StoreError> {
-        self.0.cache.bucket(&summary.hash, || self.leaves(key))
+        self.0.cache.bucket((key, &summary.hash), || HashedBucket::new(self.leaves(key)?, key, summary))
     }
 }
 

@@ -1,7 +1,7 @@
 //! A cache of recently read tree nodes and buckets, with their intermediate hashes.
 //!
-//! Both are keyed by hash, so one cache serves every view: equal hashes mean equal subtrees. Each node is verified
-//! against the hash in its parent before it is cached. A bucket is verified as part of each proof.
+//! An entry is used only for the same hash, so one cache serves every view: equal hashes mean equal subtrees. Each
+//! is verified against the hash in its parent before it is cached, so a proof that is made of them leads to the root.
 
 use super::{
     key::NodeKey,
@@ -9,7 +9,7 @@ use super::{
     read::LeafRow,
 };
 use crate::error::{DamageKind, StoreError};
-use medproof_core::state::{NodeHash, Path};
+use medproof_core::state::{NodeHash, Path, complete_root};
 use std::{
     collections::HashMap,
     ops::Range,
@@ -57,16 +57,46 @@ fn fill(hashes: &mut [NodeHash], below: &[SubtreeSummary]) {
     hashes.iter_mut().zip(below.chunks(2)).for_each(|(hash, pair)| *hash = combined(pair));
 }
 
-/// The leaves of a bucket with their hashes.
+/// The leaves of a bucket with the hashes of all its subtrees.
 #[derive(Debug)]
 pub(crate) struct HashedBucket {
     pub(crate) leaves: Vec<LeafRow>,
-    pub(crate) hashes: Vec<(Path, NodeHash)>,
+    hashes: Vec<(Path, NodeHash)>,
+    /// The first leaf, the depth and the hash of each subtree with several leaves.
+    inner: Vec<(usize, usize, NodeHash)>,
 }
 
 impl HashedBucket {
-    pub(crate) fn new(leaves: Vec<LeafRow>) -> Self {
-        Self { hashes: leaves.iter().map(|(path, value)| (*path, leaf_hash(path, value))).collect(), leaves }
+    /// Hashes the leaves under `key` and verifies them against `expected`.
+    pub(crate) fn new(leaves: Vec<LeafRow>, key: &NodeKey, expected: &SubtreeSummary) -> Result<Self, StoreError> {
+        let hashes = leaves.iter().map(|(path, value)| (*path, leaf_hash(path, value))).collect();
+        let mut bucket = Self { inner: Vec::with_capacity(2 * leaves.len()), hashes, leaves };
+        let hash = bucket.add_subtree(0..bucket.leaves.len(), key.depth());
+        let is_expected = SubtreeSummary { hash, leaves: bucket.leaves.len() as u64 } == *expected;
+        if is_expected { Ok(bucket) } else { Err(StoreError::damaged(key.record(), DamageKind::Contradicts)) }
+    }
+
+    /// Returns the hash of the subtree at `depth` that has the leaves in `range`.
+    pub(crate) fn hash_range(&self, range: &Range<usize>, depth: usize) -> NodeHash {
+        let known = self.inner.iter().find(|it| range.len() > 1 && (it.0, it.1) == (range.start, depth));
+        known.map_or_else(|| complete_root(self.hashes.get(range.clone()).unwrap_or_default(), depth), |it| it.2)
+    }
+
+    /// Splits the leaves in `range` by their bit at `depth`.
+    pub(crate) fn split(&self, range: Range<usize>, depth: usize) -> [Range<usize>; 2] {
+        let leaves = self.hashes.get(range.clone()).unwrap_or_default();
+        let middle = range.start + leaves.partition_point(|(path, _)| !path.bit(depth));
+        [range.start..middle, middle..range.end]
+    }
+
+    fn add_subtree(&mut self, range: Range<usize>, depth: usize) -> NodeHash {
+        if range.len() < 2 {
+            return self.hash_range(&range, depth);
+        }
+        let [left, right] = self.split(range.clone(), depth).map(|half| self.add_subtree(half, depth + 1));
+        let hash = NodeHash::internal(&left, &right);
+        self.inner.push((range.start, depth, hash));
+        hash
     }
 }
 
@@ -81,29 +111,38 @@ impl TreeCache {
     /// Returns the node with this hash, calling `read` on a cache miss.
     pub(crate) fn node(
         &self,
-        hash: &NodeHash,
+        (key, hash): (&NodeKey, &NodeHash),
         read: impl FnOnce() -> Result<HashedNode, StoreError>,
     ) -> Result<Arc<HashedNode>, StoreError> {
-        self.nodes.get(hash, MAX_NODE_BYTES, || Ok((read()?, size_of::<HashedNode>())))
+        self.nodes.get((key, hash), MAX_NODE_BYTES, || Ok((read()?, size_of::<HashedNode>())))
     }
 
     /// Returns the bucket with this hash, calling `read` on a cache miss.
     pub(crate) fn bucket(
         &self,
-        hash: &NodeHash,
-        read: impl FnOnce() -> Result<Vec<LeafRow>, StoreError>,
+        (key, hash): (&NodeKey, &NodeHash),
+        read: impl FnOnce() -> Result<HashedBucket, StoreError>,
     ) -> Result<Arc<HashedBucket>, StoreError> {
-        self.buckets.get(hash, MAX_BUCKET_BYTES, || {
-            let leaves = read()?;
-            let len_bytes = leaves.iter().map(|(_, value)| LEAF_OVERHEAD_BYTES + value.len()).sum();
-            Ok((HashedBucket::new(leaves), len_bytes))
+        self.buckets.get((key, hash), MAX_BUCKET_BYTES, || {
+            let bucket = read()?;
+            let leaf_bytes: usize = bucket.leaves.iter().map(|(_, value)| LEAF_OVERHEAD_BYTES + value.len()).sum();
+            let len_bytes = leaf_bytes + bucket.inner.capacity() * size_of::<(usize, usize, NodeHash)>();
+            Ok((bucket, len_bytes))
         })
     }
 }
 
-/// Values by hash, and their total size in bytes.
+/// The last version of each subtree that was read, and their total size in bytes. Older versions would pile up with
+/// every block.
 #[derive(Debug)]
-struct HashCache<T>(RwLock<(HashMap<NodeHash, Arc<T>>, usize)>);
+struct HashCache<T>(RwLock<(HashMap<NodeKey, Cached<T>>, usize)>);
+
+#[derive(Debug)]
+struct Cached<T> {
+    hash: NodeHash,
+    value: Arc<T>,
+    len_bytes: usize,
+}
 
 impl<T> Default for HashCache<T> {
     fn default() -> Self {
@@ -115,23 +154,23 @@ impl<T> HashCache<T> {
     /// Returns the value with this hash. On a cache miss, `read` returns the value and its size.
     fn get(
         &self,
-        hash: &NodeHash,
+        (key, hash): (&NodeKey, &NodeHash),
         max_bytes: usize,
         read: impl FnOnce() -> Result<(T, usize), StoreError>,
     ) -> Result<Arc<T>, StoreError> {
-        if let Some(value) = self.0.read().unwrap_or_else(PoisonError::into_inner).0.get(hash) {
-            return Ok(Arc::clone(value));
+        if let Some(cached) = self.0.read().unwrap_or_else(PoisonError::into_inner).0.get(key)
+            && cached.hash == *hash
+        {
+            return Ok(Arc::clone(&cached.value));
         }
         let (value, len_bytes) = read().map(|(value, len_bytes)| (Arc::new(value), len_bytes))?;
         let (values, total_bytes) = &mut *self.0.write().unwrap_or_else(PoisonError::into_inner);
-        // Clear the whole cache when it is full. This is the only eviction, so values that later blocks have replaced
-        // stay cached until then.
         if *total_bytes >= max_bytes {
             values.clear();
             *total_bytes = 0;
         }
-        values.insert(*hash, Arc::clone(&value));
-        *total_bytes += len_bytes;
+        let replaced = values.insert(*key, Cached { hash: *hash, value: Arc::clone(&value), len_bytes });
+        *total_bytes = *total_bytes + len_bytes - replaced.map_or(0, |it| it.len_bytes);
         Ok(value)
     }
 }
@@ -141,7 +180,24 @@ const MAX_NODE_BYTES: usize = 18 << 20;
 
 /// Maximum size of the cached buckets. It is small, because it is meant for the leaves that many proofs share: members,
 /// products and lots.
-const MAX_BUCKET_BYTES: usize = 1 << 20;
+const MAX_BUCKET_BYTES: usize = 2 << 20;
 
 /// The memory of a cached leaf apart from its value.
 const LEAF_OVERHEAD_BYTES: usize = 160;
+
+#[cfg(test)]
+#[expect(clippy::unwrap_used, reason = "tests")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_version_of_a_subtree_replaces_the_old_one() {
+        let cache = HashCache::<u8>::default();
+        let get = |version: u8, read: u8| {
+            let place = (&NodeKey::ROOT, &NodeHash::from_bytes([version; 32]));
+            *cache.get(place, 1_000, || Ok((read, 10))).unwrap()
+        };
+        assert_eq!([get(1, 1), get(1, 9), get(2, 2), get(2, 9), get(1, 3)], [1, 1, 2, 2, 3]);
+        assert_eq!(cache.0.read().unwrap().1, 10);
+    }
+}

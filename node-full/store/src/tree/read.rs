@@ -29,9 +29,9 @@ pub(crate) trait StateTreeReader: Sync {
     /// Returns the leaves under a prefix, in ascending order.
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError>;
 
-    /// Like [`leaves`](Self::leaves), but for a bucket with a known summary, and with the leaves' hashes.
-    fn bucket(&self, key: &NodeKey, _summary: &SubtreeSummary) -> Result<Arc<HashedBucket>, StoreError> {
-        self.leaves(key).map(HashedBucket::new).map(Arc::new)
+    /// Like [`leaves`](Self::leaves), but hashes a bucket and verifies it against `expected`.
+    fn bucket(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedBucket>, StoreError> {
+        HashedBucket::new(self.leaves(key)?, key, expected).map(Arc::new)
     }
 }
 

@@ -8,7 +8,7 @@ use super::{
     read::{LeafRow, StateTreeReader},
 };
 use crate::error::StoreError;
-use medproof_core::state::{Fork, NodeHash, Subtree, complete_root};
+use medproof_core::state::{Fork, NodeHash, Subtree};
 use std::{ops::Range, sync::Arc};
 
 /// Part of a stored tree, with at least one leaf.
@@ -78,7 +78,7 @@ impl Subtree for StoredSubtree<'_> {
         Ok(match self {
             Self::Below { summary, .. } => summary.hash,
             Self::Children { node, range, .. } => node.hash_range(range),
-            Self::Leaves(bucket, range) => complete_root(bucket.hashes.get(range.clone()).unwrap_or_default(), depth),
+            Self::Leaves(bucket, range) => bucket.hash_range(range, depth),
         })
     }
 
@@ -87,7 +87,6 @@ impl Subtree for StoredSubtree<'_> {
             Self::Below { tree, key, summary } if summary.leaves <= BUCKET_LEAVES => {
                 tree.bucket(key, summary)?.leaves.clone()
             }
-            Self::Below { tree, key, summary } if summary.leaves <= limit as u64 => tree.leaves(key)?,
             Self::Below { tree, key, summary } => {
                 Self::first_leaves(Self::children(*tree, *key, &tree.hashed(key, summary)?, 0..16), limit)?
             }
@@ -107,10 +106,8 @@ fn split<'a>(bucket: &Arc<HashedBucket>, range: Range<usize>, depth: usize) -> O
     if range.len() < 2 {
         return None;
     }
-    let left = bucket.leaves.get(range.clone()).unwrap_or_default().partition_point(|(path, _)| !path.bit(depth));
     let half = |range: Range<usize>| (!range.is_empty()).then(|| StoredSubtree::Leaves(Arc::clone(bucket), range));
-    let middle = range.start + left;
-    Some((half(range.start..middle), half(middle..range.end)))
+    Some(bucket.split(range, depth).map(half).into())
 }
 
 fn part<'a>(node: &'a HashedNode, range: &Range<u8>) -> &'a [SubtreeSummary] {
