@@ -7,7 +7,7 @@ use super::{
         brands,
         medicines::{compared_info, is_decided, keys_of},
         store::{self, LineInForce, ORDERED, order_key},
-        types::{LetterKind, LineRule},
+        types::{LetterKind, LetterLine, LineRule},
     },
     stock_holds,
 };
@@ -60,6 +60,9 @@ pub(crate) enum Extent {
     Given,
 }
 
+/// A test of a letter's line.
+pub(crate) type LineFilter<'a> = dyn Fn(&LetterLine) -> Result<bool> + 'a;
+
 /// A rule in force that covers goods, or may cover them.
 pub(crate) struct Hit {
     pub(crate) letter: String,
@@ -91,7 +94,12 @@ impl<'a> Matcher<'a> {
     /// Compares goods with the member's letters. Rules for all batches come last.
     pub(crate) fn hits(&self, goods: &Goods) -> Result<Vec<Hit>> {
         let mut hits = Vec::new();
-        for (entry, is_named) in self.lines(goods)? {
+        let may_cover = |line: &LetterLine| {
+            line.rules
+                .iter()
+                .try_fold(false, |found, it| Ok(found || self.coverage(goods, &it.scope())? != Coverage::NotCovered))
+        };
+        for (entry, is_named) in self.lines_where(goods, &may_cover)? {
             for rule in &entry.line.rules {
                 let scope = rule.scope();
                 let coverage = self.coverage(goods, &scope)?;
@@ -106,6 +114,12 @@ impl<'a> Matcher<'a> {
 
     /// Lists the lines in force that are about the medicine (true), or may be (false).
     pub(crate) fn lines(&self, goods: &Goods) -> Result<Vec<(LineInForce, bool)>> {
+        self.lines_where(goods, &|_| Ok(true))
+    }
+
+    /// Like [`Self::lines`], but may leave out those that are not wanted. That saves comparing their names, which costs
+    /// more than anything else in a dispensing.
+    pub(crate) fn lines_where(&self, goods: &Goods, is_wanted: &LineFilter<'_>) -> Result<Vec<(LineInForce, bool)>> {
         let Self { index, member } = self;
         let mut lines = Vec::new();
         if !store::has_any(index.view(), *member)? {
@@ -121,14 +135,15 @@ impl<'a> Matcher<'a> {
                 );
             }
             keys.extend(keys_of(product, compared_info(index, *member, product)?.as_ref()));
-            keys.extend(keys_of(product, new_info.as_ref()));
+            keys.extend(new_info.iter().flat_map(|info| keys_of(product, Some(info))));
         }
         for key in synonyms::with_brands(index.view(), *member, keys)? {
             for entry in store::lines_with(index.view(), *member, key.clone())? {
-                lines.extend(
-                    (!is_decided(index, *member, (&entry.line, &key), &goods.products, new_info.as_ref())?)
-                        .then_some((entry, false)),
-                );
+                if is_wanted(&entry.line)?
+                    && !is_decided(index, *member, (&entry.line, &key), &goods.products, new_info.as_ref())?
+                {
+                    lines.push((entry, false));
+                }
             }
         }
         lines.extend(brands::lines(index, *member, goods)?.into_iter().map(|entry| (entry, false)));

@@ -167,7 +167,8 @@ impl<'a> Usability<'a> {
     /// Reads the recalled serials of a medicine once, for checking many packs.
     pub(crate) fn recalled_serials(&self, product: &ProductCode) -> Result<RecalledSerials> {
         let mut serials = RecalledSerials::default();
-        for (entry, is_named) in self.matcher().lines(&self.matcher().goods(product, None)?)? {
+        let goods = self.matcher().goods(product, None)?;
+        for (entry, is_named) in self.matcher().lines_where(&goods, &|line| Ok(line.serials().next().is_some()))? {
             let restriction = if is_named { Restriction::Notice(entry.letter) } else { Restriction::SimilarMedicine };
             for serial in entry.line.serials() {
                 serials.0.entry(serial_key(&serial)).or_insert_with(|| restriction.clone());

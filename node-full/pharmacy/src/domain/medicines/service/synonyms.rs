@@ -27,6 +27,9 @@ pub(crate) fn generic_name(rows: &impl Readable, member: MemberId, name: &str) -
 /// Adds a product's generic name to its details, in brackets, for comparing them with a recall.
 pub(crate) fn expand(rows: &impl Readable, member: MemberId, info: &ProductInfo) -> Result<ProductInfo> {
     let mut expanded = info.clone();
+    if !has_any(rows, member)? {
+        return Ok(expanded);
+    }
     for name in [&info.name_zh, &info.name_en].into_iter().filter(|name| !name.is_empty()) {
         if let Some(generic) = generic_name(rows, member, name)? {
             let field = if generic.is_ascii() { &mut expanded.name_en } else { &mut expanded.name_zh };
@@ -50,6 +53,10 @@ pub(crate) fn with_brands(rows: &impl Readable, member: MemberId, keys: BTreeSet
 
 pub(crate) fn save(tx: &Transaction<'_>, member: MemberId, synonym: &MedicineSynonym) -> Result {
     SYNONYMS.set(tx, &(member, label(&synonym.name)), Some(synonym).filter(|it| !it.generic_name.is_empty()))
+}
+
+fn has_any(rows: &impl Readable, member: MemberId) -> Result<bool> {
+    Ok(SYNONYMS.under(rows, &member).limit(1).keys().next().transpose()?.is_some())
 }
 
 fn index_synonym((member, label): &(MemberId, String), synonym: &MedicineSynonym, entries: &mut IndexEntries) {
