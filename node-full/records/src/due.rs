@@ -1,5 +1,5 @@
-//! The queue of record commitments that are waiting to be sent to the ledger. Each is sent at a random time within a
-//! window, so that observers cannot match it to a dispensed pack by its timing.
+//! The queue of record commitments that are waiting to be sent to the ledger. Each is sent at a random full minute
+//! within a window, so that observers cannot match it to a dispensed pack by its timing, and one event carries many.
 
 use crate::{AccessContext, PatientRecordStore, commitment::CommitmentKey, resource::FhirResource};
 use medproof_basics::{
@@ -48,7 +48,7 @@ impl PatientRecordStore {
     }
 }
 
-/// Queues a record's commitment, with a random due time in the next `window_minutes`.
+/// Queues a record's commitment, for a random one of the next `window_minutes` full minutes.
 pub(crate) fn enqueue(
     tx: &Transaction<'_>,
     context: AccessContext<'_>,
@@ -57,8 +57,8 @@ pub(crate) fn enqueue(
     window_minutes: u32,
 ) -> Result {
     let random = u64::from_be_bytes(*keyring::random()?.first_chunk().unwrap_or(&[0; 8]));
-    let window_ms = u64::from(window_minutes) * 60_000;
-    let time = context.now.0.saturating_add(random % (window_ms + 1));
+    let minute = random.checked_rem(window_minutes.into()).map(|later| context.now.0 / MINUTE_MS + 1 + later);
+    let time = minute.map_or(context.now.0, |minute| minute.saturating_mul(MINUTE_MS));
     PENDING.insert(
         tx,
         &(UnixMillis(time), *commitment_key.record()),
@@ -81,3 +81,4 @@ pub(crate) fn cancel(tx: &Transaction<'_>, records: &BTreeSet<[u8; 32]>) -> Resu
 pub(crate) const PENDING: Table<(UnixMillis, [u8; 32]), (MemberId, Digest)> = Table::new("record-due");
 
 const PAGE: usize = 64;
+const MINUTE_MS: u64 = 60_000;

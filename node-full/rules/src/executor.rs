@@ -259,6 +259,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::PackRecallLift(fields) => reports::mark_packs(context, fields, false),
         Act::Reading(fields) => cold_chain::apply_reading(context, fields),
         Act::RecordCommit(fields) => records::commit(context, body, fields),
+        Act::RecordCommitMany(fields) => fields.records.iter().try_for_each(|it| records::commit(context, body, it)),
         Act::NoticeSet(fields) => safety::notices::set(context, fields),
         Act::NoticeEnd(fields) => safety::notices::end(context, fields),
         Act::ListSweep(fields) => safety::upkeep::sweep(context, fields),

@@ -205,6 +205,7 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(1301, "document-store", ANYONE),
     plain(1302, "audit-anchor", ANYONE),
     plain(1303, "suspicion", ANYONE),
+    plain(1304, "record-commit-many", CARE_PROVIDER).since(5),
     plain(1400, "notice-set", ["r", "i", "•", "•", "•"]).since(5),
     plain(1401, "notice-end", ANYONE).since(5),
     plain(1402, "list-sweep", ANYONE).since(5),

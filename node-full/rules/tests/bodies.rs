@@ -27,9 +27,9 @@ use medproof_rules::{
         PackRegister, PackSizeCorrection, ParametersChange, PartialDispenseBody, PartialWriteOff, ProductAlias,
         ProductChange, ProductConsent, ProductDispute, ProductGiveUp, ProductLift, ProductRecallReason,
         ProductRegister, ProductRestriction, Quarantine, Reading, RecallClose, RecallDepth, RecallReason, Receive,
-        RecordCommit, Release, Return, ReturnOutside, ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion,
-        SuspicionReason, TakeBack, TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock, ValidatorSetChangeBody,
-        idempotency, number,
+        RecordCommit, RecordCommits, Release, Return, ReturnOutside, ReturnReason, RulesVersion, Severity, Ship,
+        SiteId, Suspicion, SuspicionReason, TakeBack, TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock,
+        ValidatorSetChangeBody, idempotency, number,
     },
     kind::KINDS,
 };
@@ -245,6 +245,9 @@ fn samples() -> Vec<EventBody> {
             temperatures: vec![span(7, 9, -3), span(5, 6, 2), span(5, 6, 1)],
         }),
         Act::RecordCommit(RecordCommit { record: [1; 32], commitment: Digest([2; 32]) }),
+        Act::RecordCommitMany(RecordCommits {
+            records: [2, 1].map(|id| RecordCommit { record: [id; 32], commitment: Digest([3; 32]) }).into(),
+        }),
         Act::DocumentStore(DocumentStore { documents: vec![Digest([2; 32]), Digest([1; 32])] }),
         Act::AuditAnchor(AuditLogCommitment { first: 5, last: 5, head: Digest([3; 32]) }),
         Act::Suspicion(Suspicion {

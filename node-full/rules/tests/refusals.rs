@@ -30,8 +30,9 @@ use medproof_rules::{
         Act, AggregationBody, AliasPair, Capacity, Destroy, DestroyReason, DisaggregationBody, DispensedPortion,
         Dissolve, EventBody, EventItems, EventSalt, Export, HoldReason, ItemsAtSite, Lock, LotHold, LotRestriction,
         MemberReason, MemberStatusChange, PackAlias, PackHoldReason, PartialDispenseBody, ProductAlias, ProductChange,
-        ProductLift, ProductRestriction, Quarantine, Reading, RecallDepth, RecordCommit, Release, Return, ReturnReason,
-        Severity, SiteId, TakeBack, TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock, approval_of, number,
+        ProductLift, ProductRestriction, Quarantine, Reading, RecallDepth, RecordCommit, RecordCommits, Release,
+        Return, ReturnReason, Severity, SiteId, TakeBack, TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock,
+        approval_of, number,
     },
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
@@ -551,4 +552,13 @@ fn trade_and_records(coverage: &mut TriggeredRefusalCodes) {
     coverage.expect_refusal("rules.record.document", ledger.send(HOSPITAL, 4, with_document));
     ledger.apply_ok(HOSPITAL, record.clone());
     coverage.expect_code("rules.record.present", ledger.refusal_code(PHARMACY, record));
+    let many = |ids: [u8; 2]| {
+        let records = ids.map(|id| RecordCommit { record: [id; 32], commitment: Digest([4; 32]) }).into();
+        Act::RecordCommitMany(RecordCommits { records })
+    };
+    coverage.expect_code("rules.event.kind", ledger.refusal_code(HOSPITAL, many([2, 5])));
+    let mut ledger = crate::safety::activated(ledger);
+    coverage.expect_code("rules.record.present", ledger.refusal_code(HOSPITAL, many([2, 3])));
+    ledger.apply_ok(HOSPITAL, many([2, 5]));
+    coverage.expect_code("rules.record.present", ledger.refusal_code(HOSPITAL, many([5, 6])));
 }

@@ -3,7 +3,7 @@
 use crate::{
     body::{
         EventBody, PackIdList,
-        field::{BodyField, fields, words},
+        field::{BodyField, ListEntry, fields, words},
     },
     context::ExecutionContext,
     effect::LeafEffect,
@@ -44,6 +44,14 @@ fields! {
 }
 
 fields! {
+    /// Commitments to several records of one member.
+    RecordCommits {
+        /// The commitments, 1 to 1,000, each with another record id.
+        records: Vec<RecordCommit>,
+    }
+}
+
+fields! {
     /// Commitments to standalone documents, which are not attached to any other event.
     DocumentStore {
         /// Their commitments, 1 to 10,000.
@@ -70,6 +78,15 @@ fields! {
         reason: SuspicionReason,
         /// The suspicious packs.
         packs: PackIdList,
+    }
+}
+
+impl ListEntry for RecordCommit {
+    const MIN_LEN_BYTES: usize = 64;
+    const MAX_COUNT: usize = 1_000;
+
+    fn before(&self, other: &Self) -> bool {
+        self.record < other.record
     }
 }
 

@@ -89,6 +89,7 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [1301, "document-store", ["Sealed a document", "文件存证"]],
   [1302, "audit-anchor", ["Sealed the audit log", "审计日志存证"]],
   [1303, "suspicion", ["Reported suspect packs", "报告可疑药品"]],
+  [1304, "record-commit-many", ["Sealed records", "病历批量存证"]],
   [1400, "notice-set", ["Added to the safety list", "列入召回清单"]],
   [1401, "notice-end", ["Ended entries of the safety list", "终止召回清单条目"]],
   [1402, "list-sweep", ["Added older recalls to the safety list", "补录既往召回"]],
