@@ -5,6 +5,7 @@ use crate::{
     cli_fixture::CliFixture,
     test_node::{GTIN, TestNode, TestResponse},
 };
+use medproof_basics::db::decompress;
 use medproof_core::identity::MemberId;
 use medproof_demo::HOSPITAL;
 use medproof_server::{
@@ -83,7 +84,10 @@ async fn the_secret_is_neither_stored_nor_listed() {
     for table in ["api-key", "answer", "audit"] {
         let rows = test_node.app.rows.from(table, &[], usize::MAX).expect("read");
         assert!(!rows.is_empty(), "{table}");
-        assert!(rows.into_iter().all(|(key, value)| !String::from_utf8_lossy(&[key, value].concat()).contains(secret)));
+        for (key, value) in rows {
+            let text = decompress(&value[if table == "audit" { 32 } else { 0 }..]).expect("text");
+            assert!(!String::from_utf8_lossy(&[&key, &*text].concat()).contains(secret), "{table}");
+        }
     }
 }
 

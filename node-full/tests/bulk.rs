@@ -2,6 +2,7 @@
 
 use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
+use medproof_basics::db::decompress;
 use medproof_basics::rows::RowChange;
 use medproof_core::{
     hash::Digest,
@@ -263,7 +264,7 @@ async fn a_record_that_a_crash_left_behind_is_updated() {
     assert_eq!(pharmacy.rows("stock-record-due"), []);
     // Store what a return of two packs commits before it writes the record.
     let (key, value) = pharmacy.rows("stock-dispensing").remove(0);
-    let mut state: Value = serde_json::from_slice(&value).unwrap();
+    let mut state: Value = serde_json::from_slice(&decompress(&value).unwrap()).unwrap();
     (state["returned"], state["returned_by"]) = (json!(2), json!(vec![7; 32]));
     pharmacy.set_rows("stock-record-due", vec![([&key[..], &[0, 2]].concat(), Vec::new())]);
     pharmacy.set_rows("stock-dispensing", vec![(key, state.to_string().into_bytes())]);
@@ -322,7 +323,7 @@ async fn verification_finds_changed_and_dropped_entries() {
 
     let (entries, mut balances) = (pharmacy.rows("stock-entry"), pharmacy.rows("stock-balance"));
     let mut changed = entries.clone();
-    let text = String::from_utf8(changed[1].1.split_off(32)).unwrap();
+    let text = String::from_utf8(decompress(&changed[1].1.split_off(32)).unwrap().into()).unwrap();
     changed[1].1.extend(text.replace("tester", "nobody").bytes());
     for (rows, number) in [(changed, 2), (vec![entries[0].clone(), entries[2].clone()], 2), (entries[..2].to_vec(), 3)]
     {

@@ -2,7 +2,6 @@
 
 use crate::{
     AccessAction, AccessContext, AccessLogEntry, FhirResourceType, PagingOptions, PatientRecordStore, ResourceId,
-    damaged,
     seal::RowLocation,
     storage::ResourceMeta,
     tables::{ACCESSES, RecordTransaction},
@@ -36,8 +35,7 @@ impl PatientRecordStore {
                 let Some((_, (secret, rows))) = heads.min_by_key(|(time, _)| *time) else { break };
                 let Some((key, sealed)) = rows.next().transpose()? else { break };
                 if position >= paging.from {
-                    let text = secret.open(RowLocation { table: ACCESSES.name(), key: &key.encoded() }, &sealed);
-                    found.push(text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)?);
+                    found.push(secret.open_json(RowLocation { table: ACCESSES.name(), key: &key.encoded() }, &sealed)?);
                 }
             }
             Ok(found)
@@ -84,11 +82,10 @@ impl RecordTransaction<'_> {
             deed: action,
             resource,
         };
-        let text = serde_json::to_vec(&access).map_err(|_| damaged())?;
         let key = (id.patient_bytes(), context.now, *keyring::random()?.first_chunk().unwrap_or(&[0; 8]));
         let patient = if id.is_patient() { None } else { self.metadata(id.patient())? };
         let secret = &patient.as_ref().unwrap_or(meta).secret;
-        let sealed = secret.seal(RowLocation { table: ACCESSES.name(), key: &key.encoded() }, &text)?;
+        let sealed = secret.seal_json(self.tx, RowLocation { table: ACCESSES.name(), key: &key.encoded() }, &access)?;
         ACCESSES.insert(self.tx, &key, &sealed)
     }
 }

@@ -4,12 +4,15 @@
 //! sealed = nonce 24 ‖ ciphertext ‖ tag 16;  associated data = table ‖ 0 ‖ the row's key
 //! ```
 
+use crate::damaged;
 use medproof_basics::{
     code::Code,
+    db::{Readable, compress, decompress},
     error::{NodeError, Result},
     keyring,
 };
 use medproof_store::Cipher;
+use serde::{Serialize, de::DeserializeOwned};
 use zeroize::Zeroizing;
 
 /// The table and key of the row that a ciphertext is bound to. The ciphertext cannot be decrypted in any other row.
@@ -44,6 +47,28 @@ impl RowSecret {
     /// Encrypts `text` for the row at `location`.
     pub(crate) fn seal(&self, location: RowLocation<'_>, text: &[u8]) -> Result<Vec<u8>> {
         self.0.seal(&location.bytes(), text).map_err(|cause| NodeError::new(Code::NodeRandom).caused_by(cause))
+    }
+
+    /// Encrypts `value` as JSON. It is compressed first if `rows` allows that.
+    pub(crate) fn seal_json(
+        &self,
+        rows: &impl Readable,
+        location: RowLocation<'_>,
+        value: &impl Serialize,
+    ) -> Result<Vec<u8>> {
+        let text = Zeroizing::new(serde_json::to_vec(value).map_err(|_| damaged())?);
+        if rows.allows_compact_rows() {
+            self.seal(location, &Zeroizing::new(compress(&text).into_owned()))
+        } else {
+            self.seal(location, &text)
+        }
+    }
+
+    /// Decrypts a value from [`Self::seal_json`].
+    pub(crate) fn open_json<T: DeserializeOwned>(&self, location: RowLocation<'_>, sealed: &[u8]) -> Result<T> {
+        let stored = self.open(location, sealed).ok_or_else(damaged)?;
+        let text = Zeroizing::new(decompress(&stored).map_err(|_| damaged())?.into_owned());
+        serde_json::from_slice(&text).map_err(|_| damaged())
     }
 
     /// Decrypts a value. Returns `None` if it was modified or encrypted for another row or key.

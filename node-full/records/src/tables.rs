@@ -16,7 +16,6 @@ use medproof_basics::{
 use medproof_core::header::UnixMillis;
 use serde::{Serialize, de::DeserializeOwned};
 use std::ops::Deref;
-use zeroize::Zeroizing;
 
 /// A transaction, together with the keys of its rows.
 pub(crate) struct RecordTransaction<'a> {
@@ -123,8 +122,7 @@ impl RecordTransaction<'_> {
         let key = (id, version);
         let sealed = VERSIONS.get(self.tx, &key)?.ok_or_else(damaged)?;
         let location = RowLocation { table: VERSIONS.name(), key: &key.encoded() };
-        let text = meta.secret.open(location, &sealed).ok_or_else(damaged)?;
-        let ResourceVersion { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
+        let ResourceVersion { time_ms, text, committed } = meta.secret.open_json(location, &sealed)?;
         let resource = FhirResource::stored(meta.kind, &text)?;
         Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
     }
@@ -139,8 +137,8 @@ impl ResourceMeta {
         id: ResourceId,
         value: &impl Serialize,
     ) -> Result {
-        let text = Zeroizing::new(serde_json::to_vec(value).map_err(|_| damaged())?);
-        table.insert(tx, &id, &self.secret.seal(RowLocation { table: table.name(), key: &id.encoded() }, &text)?)
+        let location = RowLocation { table: table.name(), key: &id.encoded() };
+        table.insert(tx, &id, &self.secret.seal_json(tx, location, value)?)
     }
 
     /// Decrypts a row from [`Self::save_row`].
@@ -150,8 +148,7 @@ impl ResourceMeta {
         id: ResourceId,
         sealed: &[u8],
     ) -> Result<T> {
-        let text = self.secret.open(RowLocation { table: table.name(), key: &id.encoded() }, sealed);
-        text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)
+        self.secret.open_json(RowLocation { table: table.name(), key: &id.encoded() }, sealed)
     }
 }
 

@@ -15,7 +15,6 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::hash::Digest;
-use zeroize::Zeroizing;
 
 /// The resource that a request wrote, or the existing one that it matched.
 #[derive(Debug)]
@@ -159,10 +158,9 @@ impl PatientRecordStore {
             due::enqueue(storage.tx, context, committed, &resource, self.config.window_minutes)?;
         }
         let version = ResourceVersion { time_ms: context.now.0, text: resource.text().to_owned(), committed };
-        let text = Zeroizing::new(serde_json::to_vec(&version).map_err(|_| damaged())?);
         let key = (id, meta.version);
-        let sealed = meta.secret.seal(RowLocation { table: VERSIONS.name(), key: &key.encoded() }, &text)?;
-        VERSIONS.insert(storage.tx, &key, &sealed)?;
+        let location = RowLocation { table: VERSIONS.name(), key: &key.encoded() };
+        VERSIONS.insert(storage.tx, &key, &meta.secret.seal_json(storage.tx, location, &version)?)?;
         storage.save_metadata(id, &meta)?;
         let previous = storage.previous(id, &meta)?;
         storage.reindex((meta.member, id), previous.as_ref(), Some(&resource))?;

@@ -52,7 +52,12 @@ pub trait Value {
     /// Encodes a value.
     fn to_row(item: &Self::Item) -> Result<Vec<u8>, CodecError>;
 
-    /// Decodes a value.
+    /// Encodes a value for a store that [allows compact rows](super::Readable::allows_compact_rows).
+    fn to_compact_row(item: &Self::Item) -> Result<Vec<u8>, CodecError> {
+        Self::to_row(item)
+    }
+
+    /// Decodes a value in either form.
     fn from_row(bytes: &[u8]) -> Result<Self::Item, CodecError>;
 }
 

@@ -24,6 +24,7 @@
 //! ```
 
 mod codec;
+mod compression;
 mod keyed_mutex;
 mod overlay;
 mod queue;
@@ -39,6 +40,7 @@ mod write_set;
 use self::rows::RowStore;
 use crate::error::{NodeError, Result};
 pub use codec::{Codec, CodecError, Json, Prefix, Terminated, Value};
+pub use compression::{Compressed, compress, decompress};
 pub use keyed_mutex::AsyncMutex;
 pub use overlay::Overlay;
 pub use queue::{CommitQueue, Scope};

@@ -32,4 +32,8 @@ impl<S: Readable> Readable for Overlay<S> {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.writes.rows_over(&self.base, table, range, limit)
     }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.base.allows_compact_rows()
+    }
 }

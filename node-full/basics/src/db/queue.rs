@@ -229,6 +229,10 @@ impl Readable for QueuedLayer<'_> {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.writes(table).rows_over(self.base, table, range, limit)
     }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.base.allows_compact_rows()
+    }
 }
 
 impl WriteGuard<'_> {

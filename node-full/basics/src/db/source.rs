@@ -4,6 +4,7 @@ use crate::{
     db::rows::{KeyValuePair, RowStore},
     error::Result,
 };
+use medproof_core::header::Header;
 use medproof_store::{RowRange, StoreView};
 use std::{
     ops::{Bound, Deref},
@@ -18,6 +19,12 @@ pub trait Readable {
 
     /// Returns the bytes of the first `limit` rows of a range. Fewer rows mean that the range has no more.
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>>;
+
+    /// Returns true if new rows may have the compact forms that earlier releases cannot read. That is so from rules
+    /// version 5 on, because those releases refuse to open such a ledger anyway.
+    fn allows_compact_rows(&self) -> bool {
+        false
+    }
 }
 
 type KeyBound = Bound<Vec<u8>>;
@@ -100,6 +107,10 @@ impl Readable for Snapshot {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.0.raw_rows(table, range, limit)
     }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.0.allows_compact_rows()
+    }
 }
 
 /// The node's rows are in the same file as the ledger, so one view reads both at the same moment.
@@ -111,6 +122,10 @@ impl Readable for StoreView {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>> {
         let Some((from, to)) = range.bounds() else { return Ok(Vec::new()) };
         Ok(self.rows(table, &RowRange { from, to, reverse: range.is_descending, limit })?)
+    }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.tip().and_then(Header::fields).is_some_and(|fields| fields.rules_version >= COMPACT_ROWS_VERSION)
     }
 }
 
@@ -127,6 +142,10 @@ impl<S: RowStore + ?Sized> Readable for S {
             self.under(table, &range.prefix, &range.start, limit)?
         };
         Ok(rows.into_iter().take_while(|(key, _)| range.contains(key)).collect())
+    }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.snapshot().is_some_and(|view| view.allows_compact_rows())
     }
 }
 
@@ -152,9 +171,15 @@ impl<P: Deref<Target: Readable>> Readable for Indirect<P> {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.0.raw_rows(table, range, limit)
     }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.0.allows_compact_rows()
+    }
 }
 
 /// Returns the lowest key above `key`.
 fn successor(key: &[u8]) -> Vec<u8> {
     [key, &[0]].concat()
 }
+
+const COMPACT_ROWS_VERSION: u32 = 5;

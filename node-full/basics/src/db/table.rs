@@ -66,7 +66,8 @@ impl<K: Codec, V: Value> Table<K, V> {
 
     /// Adds or replaces a row.
     pub fn insert(self, tx: &Transaction<'_>, key: &K, value: &V::Item) -> Result {
-        let bytes = V::to_row(value).map_err(|cause| self.damaged().with_source(cause))?;
+        let encode = if tx.allows_compact_rows() { V::to_compact_row } else { V::to_row };
+        let bytes = encode(value).map_err(|cause| self.damaged().with_source(cause))?;
         self.update_indexes(tx, key, Some(value))?;
         tx.set(self.name, key.encoded(), Some(bytes));
         Ok(())

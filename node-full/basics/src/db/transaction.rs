@@ -70,4 +70,8 @@ impl Readable for Transaction<'_> {
     fn raw_rows(&self, table: &'static str, range: &KeyRange, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.writes.borrow().rows_over(self.base, table, range, limit)
     }
+
+    fn allows_compact_rows(&self) -> bool {
+        self.base.allows_compact_rows()
+    }
 }

@@ -6,7 +6,7 @@
 use crate::{countersigner, submit::call::MemberRequest};
 use medproof_basics::{
     caller::{Caller, PurposeOfUse},
-    db::{Database, Json, Readable, Table, Transaction},
+    db::{Compressed, Database, Json, Readable, Table, Transaction},
     error::Result,
     keyring::random,
 };
@@ -64,4 +64,4 @@ pub fn ensure_request_id(call: MemberRequest<'_>) -> Result<MemberRequest<'_>> {
 }
 
 /// Actors by member and request ID.
-const ACTORS: Table<(MemberId, Digest), Json<RequestActor>> = Table::new("actor");
+const ACTORS: Table<(MemberId, Digest), Compressed<Json<RequestActor>>> = Table::new("actor");

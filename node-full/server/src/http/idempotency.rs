@@ -24,7 +24,7 @@ use http_body_util::BodyExt;
 use medproof_basics::{
     caller::Caller,
     code::Code,
-    db::{Database, Json, Table, Transaction},
+    db::{Compressed, Database, Json, Table, Transaction},
     error::Result,
     rows::{RowChange, RowStore},
 };
@@ -127,18 +127,6 @@ impl RequestIdentity {
 }
 
 impl InFlightRequest {
-    /// Returns the response and the rows that cache it. Keep `self` until they are written, or a retry could run twice.
-    pub(crate) async fn cache_rows(&self, response: Response, now: UnixMillis) -> (Response, Vec<RowChange>) {
-        let RequestIdentity::Keyed { key, call } = self.identity else { return (response, Vec::new()) };
-        let (response, answer) = to_cacheable(response).await;
-        let Some(answer) = answer else { return (response, Vec::new()) };
-        let entry = CacheEntry { call: call.0, time_ms: now.0, answer };
-        match Transaction::collect(&(), |tx| RESPONSES.insert(tx, &key, &entry)) {
-            Ok(rows) => (response, rows),
-            Err(error) => (Problem::from(error).into_response(), Vec::new()),
-        }
-    }
-
     /// Returns the digest to store in the event's body.
     pub const fn call(&self) -> RequestDigest {
         match &self.identity {
@@ -186,6 +174,23 @@ impl IdempotencyStore {
         }
     }
 
+    /// Returns the response and the rows that cache it. Keep `request` until they are written, or a retry could run twice.
+    pub(crate) async fn cache_rows(
+        &self,
+        request: &InFlightRequest,
+        response: Response,
+        now: UnixMillis,
+    ) -> (Response, Vec<RowChange>) {
+        let RequestIdentity::Keyed { key, call } = request.identity else { return (response, Vec::new()) };
+        let (response, answer) = to_cacheable(response).await;
+        let Some(answer) = answer else { return (response, Vec::new()) };
+        let entry = CacheEntry { call: call.0, time_ms: now.0, answer };
+        match Transaction::collect(&self.db.read(), |tx| RESPONSES.insert(tx, &key, &entry)) {
+            Ok(rows) => (response, rows),
+            Err(error) => (Problem::from(error).into_response(), Vec::new()),
+        }
+    }
+
     /// Completes a request and caches its response. `write` must store the given row changes in one transaction with
     /// the request's other changes.
     pub async fn finish(
@@ -195,7 +200,7 @@ impl IdempotencyStore {
         now: UnixMillis,
         write: impl FnOnce(Vec<RowChange>) -> Result,
     ) -> Response {
-        let (response, changes) = open.cache_rows(response, now).await;
+        let (response, changes) = self.cache_rows(&open, response, now).await;
         write(changes).map_or_else(|error| Problem::from(error).into_response(), |()| response)
     }
 
@@ -304,7 +309,7 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
 }
 
 /// The cached responses, by the hash of their idempotency key.
-const RESPONSES: Table<Digest, Json<CacheEntry>> = Table::new("answer");
+const RESPONSES: Table<Digest, Compressed<Json<CacheEntry>>> = Table::new("answer");
 
 const PROBLEM: &str = "application/problem+json";
 const WARNINGS: HeaderName = HeaderName::from_static(medproof_platform::api::warning::Warning::HEADER);

@@ -272,7 +272,7 @@ async fn run_change(
     // The path of a refused request can hold any text, including a patient's name.
     details.target = details.target.or(target).filter(|_| response.status().is_success());
     let entry = audit_entry(&auth, endpoint, &caller, &response, id);
-    let (response, rows) = in_flight.cache_rows(response, auth.clock.now()).await;
+    let (response, rows) = auth.idempotency().cache_rows(&in_flight, response, auth.clock.now()).await;
     let written = auth.audit.record_async(entry, &details, rows).await;
     drop(in_flight);
     written.map_or_else(|error| Problem::from(error).into_response(), |()| response)

@@ -21,7 +21,7 @@ pub use export::{VerifiedExport, VerifyError, verify};
 use medproof_basics::{
     caller::Caller,
     code::Code,
-    db::{Codec, CodecError, Database, Json, Readable, Scope, Table, Transaction},
+    db::{Codec, CodecError, Compressed, Database, Json, Readable, Scope, Table, Transaction},
     error::{NodeError, Result},
     group_commit::GroupCommit,
     keyring::to_hex,
@@ -233,14 +233,14 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 pub const SCOPE: Scope = Scope::Named("audit");
 
 /// The entries, by number.
-const ENTRIES: Table<u64, StoredEntry> = Table::<u64, StoredEntry>::new("audit")
+const ENTRIES: Table<u64, Compressed<StoredEntry, 32>> = Table::<u64, Compressed<StoredEntry, 32>>::new("audit")
     .with_indexes(|number, stored, indexes| indexes.add(BY_TIME, &(stored.entry.time_ms, *number), &()));
 
 /// The time and number of each entry. The two orders differ after the clock was set back.
 const BY_TIME: Table<(u64, u64), ()> = Table::new("audit-time");
 
 /// The details of entries, by entry number. They are not part of the hash chain.
-const DETAILS: Table<u64, Json<AuditDetails>> = Table::new("audit-details");
+const DETAILS: Table<u64, Compressed<Json<AuditDetails>>> = Table::new("audit-details");
 
 /// Maximum number of entries in one export.
 pub const MAX_EXPORT: usize = 100_000;

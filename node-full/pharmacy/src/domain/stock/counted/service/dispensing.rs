@@ -20,7 +20,7 @@ use crate::domain::{
 use medproof_basics::{
     alert::Alert,
     code::Code,
-    db::{Database, Json, Readable, Table, Transaction},
+    db::{Compressed, Database, Json, Readable, Table, Transaction},
     error::NodeError,
     keyring::{from_hex, to_hex},
 };
@@ -471,7 +471,7 @@ fn shortfall_details(id: &Digest) -> EntryDetails {
 }
 
 /// Dispensings by member and ID.
-const DISPENSINGS: Table<(u32, [u8; 32]), Json<Dispensing>> = Table::new("stock-dispensing");
+const DISPENSINGS: Table<(u32, [u8; 32]), Compressed<Json<Dispensing>>> = Table::new("stock-dispensing");
 
 /// The states of dispensings that the patient's record does not show yet. The last part is the returned amount.
 const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");

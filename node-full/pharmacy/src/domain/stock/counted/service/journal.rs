@@ -7,7 +7,7 @@
 
 use crate::domain::stock::counted::types::JournalEntry;
 use medproof_basics::{
-    db::{Readable, Table},
+    db::{Compressed, Readable, Table},
     error::Result,
     keyring::to_hex,
     struct_codec,
@@ -132,7 +132,7 @@ impl Head {
 struct_codec!(Head { count, hash });
 
 /// Entries by number. A value is the entry's hash, followed by the [`JournalEntry`] as JSON without it.
-pub(super) const ENTRIES: Table<(MemberId, u64), Vec<u8>> = Table::new("stock-entry");
+pub(super) const ENTRIES: Table<(MemberId, u64), Compressed<Vec<u8>, 32>> = Table::new("stock-entry");
 pub(super) const HEADS: Table<MemberId, Head> = Table::new("stock-head");
 
 /// The number of packs on hand, if there are any.
