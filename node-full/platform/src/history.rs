@@ -131,6 +131,28 @@ pub fn packs_at(index: &LedgerIndex<'_>, mut items: Vec<CanonicalItem>, position
     Ok(packs)
 }
 
+/// Returns the batch under which the event at `position` booked a pack. It may have been corrected since.
+pub fn lot_at(index: &LedgerIndex<'_>, pack: &PackId, position: u64) -> Result<Option<Lot>> {
+    let steps = index.custody(&index.paths().pack(pack))?;
+    let is_corrected = steps.iter().any(|(at, step)| at.0 > position && step.entry().kind == number::PACK_LOT_CORRECT);
+    if !is_corrected {
+        return Ok(index.item(&index.paths().pack(pack))?.and_then(|row| row.lot));
+    }
+    let names_lot = |kind| matches!(kind, number::PACK_RECORD | number::PACK_LOT_CORRECT);
+    let last = steps.iter().rfind(|(at, step)| at.0 < position && names_lot(step.entry().kind));
+    Ok(match last.map(|(at, _)| act_at(index, *at)).transpose()? {
+        Some(Act::PackRecord(fields)) => Some(fields.lot),
+        Some(Act::PackLotCorrect(fields)) => Some(fields.lot),
+        _ => None,
+    })
+}
+
+/// Lists the single packs that an action names.
+pub fn packs_of(act: &Act) -> Vec<PackId> {
+    let pack = |item| if let CanonicalItem::Pack(pack) = item { Some(pack) } else { None };
+    items::affected_by(act).into_iter().filter_map(pack).collect()
+}
+
 /// Returns true if the return at `position` put `item` into the consignee's stock without a receipt. The rules do so
 /// for opened and quarantined goods, which cannot be in transit.
 ///

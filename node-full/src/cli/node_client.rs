@@ -18,7 +18,11 @@ use medproof_server::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
-use std::{io::Read, sync::Arc, time::Duration};
+use std::{
+    io::{BufRead, BufReader, Read},
+    sync::Arc,
+    time::Duration,
+};
 use ureq::{
     Agent, Body, RequestBuilder,
     http::Response,
@@ -94,6 +98,12 @@ impl NodeClient {
         }
     }
 
+    /// Adds a header to every request with a body.
+    pub(crate) fn with_header(mut self, name: &'static str, value: &str) -> Self {
+        self.extra_headers.push((name, value.into()));
+        self
+    }
+
     /// Sends a GET request and parses the JSON response.
     pub(crate) fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Value> {
         read_json(&self.get_bytes(path, query, "application/json")?)
@@ -127,10 +137,25 @@ impl NodeClient {
 
     /// Posts a file and parses the JSON response.
     pub(crate) fn post_file(&self, path: &str, query: &[(&str, &str)], bytes: &[u8]) -> Result<Value> {
-        let request = self.agent.post(format!("{}{path}", self.api)).query_pairs(query.iter().copied());
-        let request = self.with_headers(request, "application/octet-stream");
-        let request = request.config().timeout_global(Some(FILE_TIMEOUT)).build();
-        read_json(&self.send(path, request, bytes)?.0)
+        read_json(&self.send(path, self.file_builder(path, query), bytes)?.0)
+    }
+
+    /// Like [`Self::post_file`], for a query that answers in lines of JSON. Each goes to `visit`, and the last is returned.
+    pub(crate) fn post_file_for_lines(
+        &self,
+        path: &str,
+        query: &[(&str, &str)],
+        bytes: &[u8],
+        visit: impl Fn(&Value),
+    ) -> Result<Value> {
+        let mut response = match self.file_builder(path, query).send(bytes) {
+            Ok(response) if response.status().is_success() => response,
+            other => return read_json(&self.read(other)?),
+        };
+        let mut lines = BufReader::new(response.body_mut().as_reader().take(MAX_RESPONSE_BYTES)).split(b'\n');
+        lines.try_fold(Value::Null, |_, line| {
+            read_json(&line.map_err(|cause| self.unreachable(cause.into()))?).inspect(&visit)
+        })
     }
 
     /// Posts a query that is too long for a URL and returns the raw body in `media_type`.
@@ -187,6 +212,12 @@ impl NodeClient {
 
     fn post_builder(&self, path: &str) -> RequestBuilder<WithBody> {
         self.with_headers(self.agent.post(format!("{}{path}", self.api)), "application/json")
+    }
+
+    fn file_builder(&self, path: &str, query: &[(&str, &str)]) -> RequestBuilder<WithBody> {
+        let request = self.agent.post(format!("{}{path}", self.api)).query_pairs(query.iter().copied());
+        let request = self.with_headers(request, "application/octet-stream");
+        request.config().timeout_global(Some(FILE_TIMEOUT)).build()
     }
 
     fn with_headers(&self, request: RequestBuilder<WithBody>, media_type: &str) -> RequestBuilder<WithBody> {

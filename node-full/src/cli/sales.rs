@@ -5,13 +5,15 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
+    progress,
     stock_reports::{PageArgs, PeriodArgs, word},
     stock_value::money,
     table::{local_time_ms, table},
 };
 use clap::Subcommand;
 use medproof_basics::folder;
-use medproof_pharmacy::queries::sales::types::{SaleLine, SaleList, TraceCodeComparison, TraceCodeFinding};
+use medproof_pharmacy::queries::sales::types::{Progress, SaleLine, SaleList, TraceCodeComparison, TraceCodeFinding};
+use serde_json::Value;
 use std::path::PathBuf;
 
 /// List, export and compare a period's dispensings and their trace codes.
@@ -64,7 +66,13 @@ impl SalesCommand {
                 let mut query = period.query();
                 query.extend(sheet.as_deref().map(|sheet| ("sheet", sheet)));
                 query.extend((!columns.is_empty()).then_some(("columns", columns.as_str())));
-                let view = node.post_file("/v1/sales/compare", &query, &folder::read(&file)?)?;
+                query.push(("progress", "true"));
+                let bar = progress::bar(100);
+                let show =
+                    |line: &Value| typed(line).into_iter().for_each(|it: Progress| bar.set_position(it.percent.into()));
+                let view = node.post_file_for_lines("/v1/sales/compare", &query, &folder::read(&file)?, show);
+                bar.finish_and_clear();
+                let view = view?;
                 Ok(CommandOutput::lines(comparison_lines(context, typed(&view)?), view))
             }
         }

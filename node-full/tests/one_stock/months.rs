@@ -165,6 +165,7 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
             orders.push(with(request(&patient, product, packs(1)), "prescription", line));
         }
         let mut mistakes = Vec::new();
+        let mut period = String::new();
         for step in 1..=45 {
             wait(&node, 1);
             let count = 1 + below(5);
@@ -237,12 +238,15 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
                 }
             }
             if step % 20 == 0 {
-                staff.post("/v1/stock/value/close", end_month(&node).0).await;
+                let (month, path) = end_month(&node);
+                staff.post("/v1/stock/value/close", month).await;
+                period = path.rsplit('?').next().unwrap().into();
             }
         }
         for mistake in mistakes {
             mistake.correct(staff).await;
         }
+        staff.check_sale_pages(if seed % 2 == 0 { &period } else { "from=2020-01-01" }).await;
         assert_eq!(totals(staff, faulty, &orders).await, totals(staff, clean, &orders).await, "seed {seed}");
     }
 }

@@ -6,6 +6,7 @@ use super::{
     region, tablets, trace_code, units,
 };
 use crate::stock_balance::fields;
+use medproof_basics::rows::RowChange;
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 
@@ -20,8 +21,34 @@ impl Staff<'_> {
         self.post("/v1/goods-in", json!({ "lines": [line], "prices": [{ "price": price }] })).await
     }
 
+    /// Checks that pages of one line and of seven have the lines of the export, which replays the whole period.
+    pub(super) async fn check_sale_pages(self, period: &str) {
+        let file =
+            self.node.call("GET", &format!("/v1/sales/export?format=csv&{period}"), Some(&self.token()), "").await;
+        let cells = |line: &str| {
+            let cells = Vec::from_iter(line.split(','));
+            let number = |cell: &str| json!(cell.parse::<f64>().ok());
+            json!([cells[5].trim_matches(['=', '"', '\'']), number(cells[7]), number(cells[13]), number(cells[14])])
+        };
+        let expected: Vec<_> = file.text().lines().skip(1).map(cells).collect();
+        for most in [1, 7] {
+            let mut found = Vec::new();
+            for offset in (0..=expected.len()).step_by(most) {
+                let page = self.get(&format!("/v1/sales?{period}&offset={offset}&most={most}")).await;
+                assert_eq!(page["total"], expected.len());
+                found.extend(page["lines"].as_array().unwrap().iter().map(|line| {
+                    let number = |name: &str| line[name].as_str().map(|text| text.parse::<f64>().unwrap());
+                    json!([line["lot"], line["quantity"]["value"].as_f64(), number("amount"), number("cost")])
+                }));
+            }
+            found.reverse();
+            assert_eq!(found, expected, "pages of {most}");
+        }
+    }
+
     /// Returns the report's only row as `units amount` for each column.
     pub(super) async fn value(self) -> [String; 5] {
+        self.check_sale_pages("from=2020-01-01").await;
         let report = self.get("/v1/stock/value?from=2020-01-01").await;
         assert_eq!(report["total"], 1, "{report}");
         ["purchases", "sales", "losses", "closing", "revenue"].map(|column| {
@@ -226,7 +253,43 @@ async fn pages_and_files_have_every_line_once() {
     }
     for format in ["csv", "xlsx"] {
         let file = node.call("GET", &format!("/v1/sales/export?format={format}"), Some(&staff.token()), "").await;
-        let compared = staff.send_bytes("/v1/sales/compare", "application/octet-stream", file.body).await.json();
+        let compared =
+            staff.send_bytes("/v1/sales/compare", "application/octet-stream", file.body.clone()).await.json();
         assert_eq!([&compared["listed"], &compared["findings"]], [&json!(505), &json!([])], "{format}");
+        let text =
+            staff.send_bytes("/v1/sales/compare?progress=true", "application/octet-stream", file.body).await.text();
+        let mut lines: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        assert_eq!(lines.pop(), Some(compared));
+        let percents = Vec::from_iter(lines.iter().map(|line| line["percent"].as_u64().unwrap()));
+        assert!(percents.is_sorted() && percents[0] < 50 && percents.last() == Some(&100), "{percents:?}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pages_count_packs_at_several_locations_and_rows_of_an_earlier_release() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = [staff.receive_boxes(1, "Examplol", 6).await, staff.receive_boxes(2, "Otherol", 1).await].concat();
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    staff.post("/v1/packs/ward-issue?ward=ICU", json!([codes[0], codes[3]])).await;
+    staff.post("/v1/packs/dispense", json!(codes[..3])).await;
+    let portions = Vec::from_iter(codes[3..].iter().map(|code| json!({ "code": code, "amount": 2 })));
+    staff.post("/v1/packs/dispense-partly", json!(portions)).await;
+    staff.check_sale_pages("from=2020-01-01").await;
+    let total = async |query: &str| staff.get(&format!("/v1/sales?from=2020-01-01{query}")).await["total"].clone();
+    assert_eq!([total("").await, total(&format!("&product={}", trace_code(2, 0).0)).await], [7, 1]);
+
+    // An earlier release adds rows to the cards, but leaves these tables as they are.
+    let tables = ["book2-sale-cursor", "book2-sale-day", "book2-sale-product"];
+    let rows = |table| node.app.rows.from(table, &[], usize::MAX).unwrap().into_iter().map(move |row| (table, row));
+    let earlier =
+        tables.into_iter().flat_map(rows).map(|(table, (key, value))| RowChange { table, key, value: Some(value) });
+    let earlier = earlier.collect();
+    staff.post("/v1/packs/undo", json!([codes[1]])).await;
+    assert_eq!(total("").await, 8);
+    node.app.rows.put(earlier).unwrap();
+    staff.post("/v1/packs/undo", json!([codes[2]])).await;
+    staff.get("/v1/stock/value").await;
+    assert_eq!(total("").await, 9);
+    staff.check_sale_pages("from=2020-01-01").await;
 }

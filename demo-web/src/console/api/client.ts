@@ -14,7 +14,7 @@ export { Refusal, Silence };
 export type Schema<Name extends keyof components["schemas"]> = components["schemas"][Name];
 
 /** The typed client. */
-export const api = createClient<paths>({ baseUrl: location.origin, fetch: send });
+export const api = createClient<paths>({ baseUrl: location.origin, fetch: (pending) => send(pending) });
 
 /** Returns the body of a response of the typed client. */
 export async function body<T>(pending: Promise<{ data?: T }>): Promise<NonNullable<T>> {
@@ -24,9 +24,12 @@ export async function body<T>(pending: Promise<{ data?: T }>): Promise<NonNullab
 }
 
 /** Sends a request that the typed client cannot express: FHIR, uploads and downloads. */
-export function request(path: string, init: RequestInit = {}): Promise<Response> {
-  return send(new Request(path, init));
+export function request(path: string, init: RequestInit = {}, onPart?: PartListener): Promise<Response> {
+  return send(new Request(path, init), onPart);
 }
+
+/** A function that gets each part of a response's body as it arrives. */
+export type PartListener = (part: Uint8Array) => void;
 
 /** Returns true if the node warns that a contract quarantined some of the request's packs. */
 export const hasQuarantined = (response: Response): boolean => hasWarning(response, "quarantined-by-contract");
@@ -50,7 +53,7 @@ export const DOUBTS = ["unidentified-medicine", "recall-reported", "suspect-pack
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
 const pendingKeys = new Map<string, string>();
 
-async function send(request: Request): Promise<Response> {
+async function send(request: Request, onPart?: PartListener): Promise<Response> {
   const token = tokenStore.get();
   const { pathname } = new URL(request.url);
   const isLogin = pathname.startsWith("/v1/login");
@@ -59,7 +62,9 @@ async function send(request: Request): Promise<Response> {
   if (token !== null && !isLogin) request.headers.set("authorization", `Bearer ${token}`);
   const change = isLogin ? undefined : await addIdempotencyKey(request, pathname);
   try {
-    const response = await fetchCountersigned(request);
+    const response = await (request.headers.has(KEY_HEADER)
+      ? fetchCountersigned(request)
+      : fetchWhole(request, onPart));
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
@@ -89,7 +94,6 @@ async function addIdempotencyKey(request: Request, pathname: string): Promise<st
 
 /** Sends a request, and repeats it with a second person's credentials if the node asks for them. */
 async function fetchCountersigned(request: Request): Promise<Response> {
-  if (!request.headers.has(KEY_HEADER)) return fetchWhole(request);
   let needed: Refusal | undefined;
   for (;;) {
     try {
@@ -112,7 +116,7 @@ async function fetchCountersigned(request: Request): Promise<Response> {
   }
 }
 
-async function fetchWhole(request: Request): Promise<Response> {
+async function fetchWhole(request: Request, onPart?: PartListener): Promise<Response> {
   const isChange = request.headers.has(KEY_HEADER) || ["PUT", "DELETE"].includes(request.method);
   const hasFiles =
     request.headers.get("content-type") === "application/octet-stream" ||
@@ -122,7 +126,7 @@ async function fetchWhole(request: Request): Promise<Response> {
   try {
     response = await fetch(request, { credentials: "omit", cache: "no-store", signal: AbortSignal.timeout(timeout) });
     // A connection can break in the middle of a body, which counts as no response.
-    await response.clone().arrayBuffer();
+    await response.clone().body?.pipeTo(new WritableStream({ write: onPart ?? ((): void => undefined) }));
   } catch (error) {
     throw new Silence(error, isChange);
   }
@@ -138,7 +142,12 @@ export function randomKey(): string {
 const KEY_HEADER = "idempotency-key";
 const COUNTERSIGNER_HEADER = "medproof-countersigner";
 const TIMEOUT_MS = 30_000;
-const FILE_TIMEOUT_MS = 300_000;
+const FILE_TIMEOUT_MS = 900_000;
 
 /** Operations that transfer megabytes without being a plain upload. */
-const FILE_OPERATIONS = ["POST /v1/leaflets", "POST /v1/leaflets/preview", "GET /v1/leaflets/original"];
+const FILE_OPERATIONS = [
+  "POST /v1/leaflets",
+  "POST /v1/leaflets/preview",
+  "GET /v1/leaflets/original",
+  "GET /v1/sales/export",
+];

@@ -3,13 +3,28 @@ import { request } from "./client.js";
 
 /** Uploads a file and returns the JSON response. The node detects the file's format. */
 export async function uploadFile<T>(path: string, file: Blob): Promise<T> {
-  const response = await request(path, {
-    method: "POST",
-    body: file,
-    headers: { "content-type": "application/octet-stream" },
-  });
-  return (await response.json()) as T;
+  return (await (await request(path, upload(file))).json()) as T;
 }
+
+/** Like `uploadFile`, for a response in lines of JSON: `{"percent":N}` while the work runs, and last the result. */
+export async function uploadWithProgress<T>(
+  path: string,
+  file: Blob,
+  onProgress: (percent: number) => void,
+): Promise<T> {
+  const decoder = new TextDecoder();
+  const response = await request(path, upload(file), (part) => {
+    const percent = [...decoder.decode(part).matchAll(/^\{"percent":(\d+)\}$/gm)].at(-1)?.[1];
+    if (percent) onProgress(Number(percent));
+  });
+  return JSON.parse((await response.text()).trimEnd().split("\n").at(-1) ?? "") as T;
+}
+
+const upload = (body: Blob): RequestInit => ({
+  method: "POST",
+  body,
+  headers: { "content-type": "application/octet-stream" },
+});
 
 /** Encodes a file for a JSON request. */
 export function toBase64(file: Blob): Promise<string> {
@@ -30,15 +45,8 @@ export async function downloadFile(
 ): Promise<void> {
   const headers = new Headers(init.headers);
   if (!headers.has("accept")) headers.set("accept", "*/*");
-  const response = await request(path, { ...init, headers });
   let bytes = 0;
-  const counter = new TransformStream<Uint8Array, Uint8Array>({
-    transform: (part, next) => {
-      bytes += part.length;
-      onProgress?.(bytes);
-      next.enqueue(part);
-    },
-  });
-  const blob = await new Response(response.body?.pipeThrough(counter), response).blob();
+  const response = await request(path, { ...init, headers }, (part) => onProgress?.((bytes += part.length)));
+  const blob = await response.blob();
   download(name, blob.type, blob);
 }

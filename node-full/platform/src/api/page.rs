@@ -25,6 +25,11 @@ impl Page {
         Ok(Self { offset: offset.unwrap_or(0), len })
     }
 
+    /// Returns the number of entries before this page.
+    pub const fn start(self) -> usize {
+        self.offset
+    }
+
     /// Returns the number of entries on this page and before it.
     pub const fn end(self) -> usize {
         self.offset.saturating_add(self.len)

@@ -13,21 +13,30 @@ use crate::{
 use axum::{
     body::{Body, Bytes},
     extract::State,
-    http::{StatusCode, Version},
+    http::{StatusCode, Version, header},
     response::{IntoResponse, Response},
 };
-use futures_util::stream;
+use futures_util::{StreamExt, stream};
 use medproof_basics::code::Code;
 use medproof_lists::ListReadOptions;
 use medproof_pharmacy::{
     domain::prices::{costs, selling},
-    queries::sales::{comparison, dispensings, export::SalesExport, value},
+    queries::sales::{
+        comparison::{self, Comparison},
+        dispensings,
+        export::SalesExport,
+        value,
+    },
 };
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use serde_json::json;
 use std::{io, iter};
-use tokio::{sync::Semaphore, task::block_in_place};
+use tokio::{
+    sync::{Semaphore, SemaphorePermit},
+    task::{block_in_place, yield_now},
+};
 
 type HandlerResult = Result<Response, Problem>;
 
@@ -91,22 +100,15 @@ pub(crate) async fn export(
     format: Query<FormatParams>,
 ) -> HandlerResult {
     let (caller, period, format) = (context.caller()?, period.checked(&app.node)?, format.checked()?);
-    let permit = EXPORTS.try_acquire().map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(10))?;
+    let permit = long_request_permit()?;
     let stores = (&*app.node, &*app.records);
     let mut export = block_in_place(|| SalesExport::start(stores, caller, period, (context.language, format)))?;
     // HTTP/1.0 has no chunks, so a proxy that uses it would take a part of the file for all of it.
     if version < Version::HTTP_11 {
         return Ok(response::spreadsheet(block_in_place(|| export.into_bytes(stores))?, "dispensings", format));
     }
-    let parts = iter::from_fn(move || {
-        let _permit = &permit;
-        let part = block_in_place(|| export.next_part((&app.node, &app.records))).map_err(|problem| {
-            tracing::error!(code = problem.code(), "an export was broken off");
-            io::Error::other(problem.code().to_owned())
-        });
-        part.transpose()
-    });
-    Ok(response::spreadsheet(Body::from_stream(stream::iter(parts)), "dispensings", format))
+    let parts = streamed(permit, move || export.next_part((&app.node, &app.records)));
+    Ok(response::spreadsheet(parts, "dispensings", format))
 }
 
 /// The part of a workbook to read.
@@ -119,26 +121,63 @@ pub(crate) struct SheetParams {
     columns: String,
 }
 
-/// Compares a period's dispensings with the list in the body.
+/// The choice of a response with progress.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ProgressParams {
+    /// Whether to send lines of JSON while the work runs: each `{"percent":N}`, and last the result.
+    #[serde(default)]
+    progress: bool,
+}
+
+/// Compares a period's dispensings with the list in the body. With progress, a later error breaks the connection off.
 pub(crate) async fn compare(
     State(app): State<SharedState>,
     context: RequestContext,
     period: Query<PeriodParams>,
     sheet: Query<SheetParams>,
+    form: Query<ProgressParams>,
     bytes: Bytes,
 ) -> HandlerResult {
     let (member, period) = (context.caller()?.member, period.checked(&app.node)?);
+    let permit = long_request_permit()?;
     let mut options = ListReadOptions::default();
     options.sheet.clone_from(&sheet.sheet);
-    Ok(response::json(&block_in_place(|| {
-        comparison::compare_mapped(
-            (&app.node, &app.records),
-            member,
-            period,
-            (&bytes, &options, &Vec::from_iter(sheet.columns.lines())),
-        )
-    })?))
+    let list = (&bytes[..], &options, &Vec::from_iter(sheet.columns.lines())[..]);
+    if !form.progress {
+        let stores = (&*app.node, &*app.records);
+        return Ok(response::json(&block_in_place(|| comparison::compare_mapped(stores, member, period, list))?));
+    }
+    let mut running = Some(block_in_place(|| Comparison::start(&app.node, member, period, list))?);
+    let lines = streamed(permit, move || {
+        let Some(comparison) = &mut running else { return Ok(None) };
+        let line = match comparison.step(&app.records)? {
+            Some(progress) => json!(progress),
+            None => json!(running.take().map(Comparison::finish)),
+        };
+        Ok(Some(format!("{line}\n").into_bytes()))
+    });
+    Ok(([(header::CONTENT_TYPE, "application/x-ndjson")], lines).into_response())
 }
 
-/// The permits of exports. Each holds its period's rows and a view of the store until the client has the file.
-static EXPORTS: Semaphore = Semaphore::const_new(8);
+/// Builds a body from the parts that `next` computes. An error breaks the connection off.
+fn streamed(
+    permit: SemaphorePermit<'static>,
+    mut next: impl FnMut() -> Result<Option<Vec<u8>>, Problem> + Send + 'static,
+) -> Body {
+    let parts = iter::from_fn(move || {
+        let _permit = &permit;
+        let part = block_in_place(&mut next).map_err(|problem| {
+            tracing::error!(code = problem.code(), "an export or a comparison was broken off");
+            io::Error::other(problem.code().to_owned())
+        });
+        part.transpose()
+    });
+    // The server sends what it has only when the body makes it wait.
+    Body::from_stream(stream::iter(parts).then(|part| async { (part, yield_now().await).0 }))
+}
+
+/// Admits an export or a comparison. Each holds its period's rows and a view of the store until the client has the result.
+fn long_request_permit() -> Result<SemaphorePermit<'static>, Problem> {
+    static PERMITS: Semaphore = Semaphore::const_new(8);
+    PERMITS.try_acquire().map_err(|_| Problem::new(Code::NodeBusy).retry_after_s(10))
+}

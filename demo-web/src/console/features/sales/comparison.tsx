@@ -1,9 +1,9 @@
 import { useMutation } from "@tanstack/react-query";
-import { Alert, Button, Flex } from "antd";
+import { Alert, Button, Flex, Progress } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import type { Schema } from "../../api/client.js";
-import { uploadFile } from "../../api/files.js";
+import { uploadWithProgress } from "../../api/files.js";
 import { useMedicineNames } from "../../api/queries.js";
 import { type Column, DataTable } from "../../components/data_table.js";
 import { ErrorAlert } from "../../components/error_alert.js";
@@ -23,12 +23,15 @@ export function Comparison(): ReactNode {
   const t = useMessages(MESSAGES);
   const period = usePeriod();
   const [file, setFile] = useState<File>();
+  const [percent, setPercent] = useState(0);
   const compare = useMutation({
     mutationFn: ({ list, choices }: { list: File; choices: string[] }) =>
-      uploadFile<Result>(
-        `/v1/sales/compare?${new URLSearchParams({ ...period, columns: choices.join("\n") }).toString()}`,
+      uploadWithProgress<Result>(
+        `/v1/sales/compare?${new URLSearchParams({ ...period, columns: choices.join("\n"), progress: "true" }).toString()}`,
         list,
+        setPercent,
       ),
+    onSettled: () => setPercent(0),
     meta: { skipReload: true },
   });
   return (
@@ -51,6 +54,7 @@ export function Comparison(): ReactNode {
           {t("compare")}
         </Button>
       </Flex>
+      {compare.isPending && <Progress percent={percent} aria-label={t("comparison")} />}
       <ErrorAlert error={compare.error} />
       {compare.isSuccess && (
         <>

@@ -3,22 +3,35 @@
 use super::{
     dispensings::Sales,
     movements::Books,
-    types::{FindingKind, SaleKind, SaleLine, TraceCodeComparison, TraceCodeFinding},
+    types::{FindingKind, Progress, SaleKind, SaleLine, TraceCodeComparison, TraceCodeFinding},
 };
 use crate::domain::{pack_history::HistoryReader, scanned, stock::inventory::service::balance::Period};
 use crate::workflows::lists::import::column_reading;
 use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
 use medproof_core::identity::{MemberId, PackId};
-use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_ledger::{items::ItemReference, node::Node};
 use medproof_lists::{ListReadOptions, UploadField, UploadedCode, UploadedList, printed_code, uploaded_list};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_records::PatientRecordStore;
 use serde_json::json;
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, vec};
+
+/// A comparison that runs in steps, so that its caller can report the progress.
+pub struct Comparison {
+    sales: Sales,
+    /// The list's codes that are not in `packs` yet.
+    codes: vec::IntoIter<UploadedCode>,
+    /// The packs that are not judged yet, by their printed code.
+    packs: BTreeMap<String, Pack>,
+    result: TraceCodeComparison,
+    /// The number of findings of each kind. `result` has only the first ones.
+    counts: BTreeMap<FindingKind, usize>,
+    judged: usize,
+}
 
 /// One pack in the books and in the list.
 #[derive(Default)]
-struct Pack<'a> {
+struct Pack {
     /// The dispensings of the period that were not undone.
     dispensings: usize,
     /// The units that patients still have from them.
@@ -31,7 +44,7 @@ struct Pack<'a> {
     returns: Vec<(i64, bool)>,
     last: Option<LastSale>,
     listed: Option<PackId>,
-    rows: Vec<&'a UploadedCode>,
+    rows: Vec<UploadedCode>,
 }
 
 /// The facts of a pack's newest dispensing that a finding shows.
@@ -57,82 +70,126 @@ pub fn compare_mapped(
     (node, records): (&Node, &PatientRecordStore),
     member: MemberId,
     period: Period,
-    (file, options, choices): (&[u8], &ListReadOptions, &[&str]),
+    list: (&[u8], &ListReadOptions, &[&str]),
 ) -> Result<TraceCodeComparison, Problem> {
-    let UploadedList { codes: listed, unread_sheets, columns, .. } =
-        uploaded_list(file, options, choices).map_err(|cause| invalid::to_node_error(&cause))?;
-    let mut sales = Sales::read(Books::open(node, member, period, None)?, Language::English)?;
-    let (mut packs, mut without_code) = (BTreeMap::<String, Pack<'_>>::new(), 0_usize);
-    while let part = sales.next_part(records, None)?
-        && !part.is_empty()
-    {
-        for mut line in part.into_iter().map(|sale| sale.line) {
+    let mut comparison = Comparison::start(node, member, period, list)?;
+    while comparison.step(records)?.is_some() {}
+    Ok(comparison.finish())
+}
+
+impl Comparison {
+    /// Reads the list, and finds the period's sales. See [`compare_mapped`].
+    pub fn start(
+        node: &Node,
+        member: MemberId,
+        period: Period,
+        (file, options, choices): (&[u8], &ListReadOptions, &[&str]),
+    ) -> Result<Self, Problem> {
+        let UploadedList { codes, unread_sheets, columns, .. } =
+            uploaded_list(file, options, choices).map_err(|cause| invalid::to_node_error(&cause))?;
+        let result = TraceCodeComparison {
+            from: format_day(period.from),
+            to: format_day(period.to),
+            listed: codes.len(),
+            matched: 0,
+            without_code: 0,
+            counts: BTreeMap::new(),
+            findings: Vec::new(),
+            unread_sheets,
+            columns: columns.into_iter().map(|it| column_reading(it, UploadField::name, Language::English)).collect(),
+        };
+        let sales = Sales::read(node, member, period, Language::English)?;
+        Ok(Self { sales, codes: codes.into_iter(), packs: BTreeMap::new(), result, counts: BTreeMap::new(), judged: 0 })
+    }
+
+    /// Does a few hundred rows' work. Returns the progress, or `None` if no work was left.
+    pub fn step(&mut self, records: &PatientRecordStore) -> Result<Option<Progress>, Problem> {
+        let (done, total) = self.sales.progress();
+        if done < total {
+            self.add_sales(records)?;
+        } else if self.codes.len() > 0 {
+            self.add_codes()?;
+        } else if self.packs.is_empty() {
+            return Ok(None);
+        } else {
+            self.judge_packs()?;
+        }
+        // There are at most as many packs as rows, but their number is known only when all rows are read.
+        let rows = total + self.result.listed;
+        let read = self.sales.progress().0 + self.result.listed - self.codes.len();
+        let judged = (rows * self.judged).checked_div(self.judged + self.packs.len()).unwrap_or(0);
+        Ok(Some(Progress { percent: ((90 * read + 10 * judged) / rows.max(1)) as u8 }))
+    }
+
+    /// Returns the result. Call it once [`Self::step`] has returned `None`.
+    pub fn finish(mut self) -> TraceCodeComparison {
+        self.keep_first_findings();
+        let name = |kind: FindingKind| json!(kind).as_str().unwrap_or_default().to_owned();
+        let counts = self.counts.into_iter().map(|(kind, count)| (name(kind), count)).collect();
+        TraceCodeComparison { counts, ..self.result }
+    }
+
+    fn add_sales(&mut self, records: &PatientRecordStore) -> Result<(), Problem> {
+        let without_code = &mut self.result.without_code;
+        for mut line in self.sales.next_part(records, None)?.into_iter().map(|sale| sale.line) {
             match line.code.take() {
-                Some(code) => packs.entry(code).or_default().add(line),
-                None if line.kind == SaleKind::Undo => without_code = without_code.saturating_sub(1),
-                None => without_code += usize::from(line.kind == SaleKind::Dispensing),
+                Some(code) => self.packs.entry(code).or_default().add(line),
+                None if line.kind == SaleKind::Undo => *without_code = without_code.saturating_sub(1),
+                None => *without_code += usize::from(line.kind == SaleKind::Dispensing),
             }
         }
+        Ok(())
     }
-    let books = sales.books;
-    let (mut findings, mut matched) = (add_list(&books.book.index(), &listed, &mut packs)?, 0);
-    for (code, pack) in packs {
-        match pack.judge(&books)? {
-            Some((kind, time_ms)) => findings.push(pack.into_finding(kind, code, time_ms)),
-            None => matched += usize::from(pack.listed.is_some()),
+
+    /// Adds the list's next codes to their packs, and a finding for each cell that names none.
+    fn add_codes(&mut self) -> Result<(), Problem> {
+        for uploaded in Vec::from_iter(self.codes.by_ref().take(STEP_LEN)) {
+            let index = self.sales.books.book.index();
+            match scanned::confirmed_subject(&index, &uploaded.code) {
+                Ok(ItemReference::Pack(id)) => {
+                    let id = index.canonical_pack(&id)?.unwrap_or(id);
+                    let pack = self.packs.entry(printed_code(&id)).or_default();
+                    pack.rows.reserve_exact(usize::from(pack.rows.is_empty()));
+                    pack.rows.push(uploaded);
+                    pack.listed = Some(id);
+                }
+                Err(problem) if problem.is_server_error() => return Err(problem),
+                _ => {
+                    let pack = Pack { rows: vec![uploaded], ..Pack::default() };
+                    self.add_finding(pack.into_finding(FindingKind::Unreadable, None, None));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn judge_packs(&mut self) -> Result<(), Problem> {
+        for _ in 0..STEP_LEN {
+            let Some((code, pack)) = self.packs.pop_first() else { break };
+            self.judged += 1;
+            match pack.judge(&self.sales.books)? {
+                Some((kind, time_ms)) => self.add_finding(pack.into_finding(kind, Some(code), time_ms)),
+                None => self.result.matched += usize::from(pack.listed.is_some()),
+            }
+        }
+        Ok(())
+    }
+
+    fn add_finding(&mut self, finding: TraceCodeFinding) {
+        *self.counts.entry(finding.kind).or_default() += 1;
+        self.result.findings.push(finding);
+        if self.result.findings.len() >= 2 * MAX_FINDINGS {
+            self.keep_first_findings();
         }
     }
-    findings.sort_by_key(|finding| (finding.kind, finding.is_split, finding.is_inpatient));
-    let mut counts = BTreeMap::new();
-    for finding in &findings {
-        *counts.entry(json!(finding.kind).as_str().unwrap_or_default().to_owned()).or_default() += 1;
+
+    fn keep_first_findings(&mut self) {
+        self.result.findings.sort_by_key(|finding| (finding.kind, finding.is_split, finding.is_inpatient));
+        self.result.findings.truncate(MAX_FINDINGS);
     }
-    findings.truncate(MAX_FINDINGS);
-    let [from, to] = [period.from, period.to].map(format_day);
-    let columns = columns.into_iter().map(|it| column_reading(it, UploadField::name, Language::English)).collect();
-    Ok(TraceCodeComparison {
-        from,
-        to,
-        listed: listed.len(),
-        matched,
-        without_code,
-        counts,
-        findings,
-        unread_sheets,
-        columns,
-    })
 }
 
-/// Adds the list's codes to `packs`, and returns a finding for each cell that names no pack.
-fn add_list<'a>(
-    index: &LedgerIndex<'_>,
-    listed: &'a [UploadedCode],
-    packs: &mut BTreeMap<String, Pack<'a>>,
-) -> Result<Vec<TraceCodeFinding>, Problem> {
-    let mut unreadable = Vec::new();
-    for uploaded in listed {
-        match scanned::confirmed_subject(index, &uploaded.code) {
-            Ok(ItemReference::Pack(id)) => {
-                let id = index.canonical_pack(&id)?.unwrap_or(id);
-                let pack = packs.entry(printed_code(&id)).or_default();
-                pack.rows.push(uploaded);
-                pack.listed = Some(id);
-            }
-            Err(problem) if problem.is_server_error() => return Err(problem),
-            _ => {
-                let finding = Pack { rows: vec![uploaded], ..Pack::default() }.into_finding(
-                    FindingKind::Unreadable,
-                    String::new(),
-                    None,
-                );
-                unreadable.push(TraceCodeFinding { code: None, ..finding });
-            }
-        }
-    }
-    Ok(unreadable)
-}
-
-impl Pack<'_> {
+impl Pack {
     fn add(&mut self, line: SaleLine) {
         self.units += line.quantity.value;
         if line.kind == SaleKind::Return && line.quantity.value > 0 && self.reduce_return(line.quantity.value) {
@@ -220,12 +277,12 @@ impl Pack<'_> {
         rows.map(|row| if row.is_reversal { -1 } else { 1 }).sum()
     }
 
-    fn into_finding(mut self, kind: FindingKind, code: String, time_ms: Option<u64>) -> TraceCodeFinding {
+    fn into_finding(mut self, kind: FindingKind, code: Option<String>, time_ms: Option<u64>) -> TraceCodeFinding {
         self.rows.truncate(MAX_ROWS);
         let last = self.last.filter(|_| self.dispensings > 0);
         TraceCodeFinding {
             kind,
-            code: Some(code),
+            code,
             product: self.listed.map(|id| product_text(&id.product)).or_else(|| Some(last.as_ref()?.product.clone())),
             rows: self.rows.iter().map(|it| it.row).collect(),
             sheets: self.rows.iter().filter_map(|it| it.sheet.clone()).collect(),
@@ -237,6 +294,7 @@ impl Pack<'_> {
 }
 
 const MAX_FINDINGS: usize = 10_000;
+const STEP_LEN: usize = 500;
 
 /// Maximum number of rows that one finding names.
 const MAX_ROWS: usize = 20;

@@ -6,6 +6,7 @@
 use super::{
     handovers::{self, Handover},
     movements::{Books, MedicineHistory, Posting},
+    page::{PagePart, Place, SalePage},
     resized::LineSize,
     types::{SaleLine, SaleList},
 };
@@ -15,7 +16,7 @@ use crate::domain::{
     prices::selling::PriceHistory,
     stock::inventory::service::{
         balance::{BalanceQuery, Period, name_with_strength},
-        book::{CardRow, StockKey},
+        book::{CardRow, StockKey, sale_counts},
     },
 };
 use medproof_basics::{clock::format_day, identifiers::product_text, messages::Language};
@@ -24,7 +25,7 @@ use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
 };
 use medproof_ledger::node::Node;
-use medproof_platform::api::{invalid, page::Page, problem::Problem};
+use medproof_platform::api::{invalid, problem::Problem};
 use medproof_records::{AccessContext, DispensingKey, PatientRecordStore};
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
@@ -42,9 +43,7 @@ pub(super) struct Sale {
 /// The sales of a period.
 pub(super) struct Sales {
     pub(super) books: Books,
-    /// The number of lines.
-    pub(super) total: usize,
-    /// The rows of the stock cards that have lines, oldest first.
+    /// The rows of the stock cards that dispensed or reversed, oldest first.
     rows: Vec<SaleRow>,
     /// The number of rows that [`Self::next_part`] has returned.
     done: usize,
@@ -60,7 +59,6 @@ struct SaleRow {
     stock: Arc<SoldStock>,
     units: i64,
     cost: Option<UnitValue>,
-    lines: usize,
 }
 
 /// A batch at a location.
@@ -78,33 +76,57 @@ pub fn list(
     query: &BalanceQuery,
 ) -> Result<SaleList, Problem> {
     let period = Period::new(node, query.from, query.to)?;
-    let mut sales = Sales::read(Books::open(node, member, period, query.product.as_ref())?, query.language)?;
-    let mut page = sales.newest(query.page)?;
-    add_notes(records, &mut page, None)?;
+    sale_counts::backfill(node, member)?;
+    let mut books = Books::without_medicines(node, member, period)?;
+    let page = SalePage::find((node, &mut books), period, query.product.as_ref(), query.page)?;
+    let mut rows = BTreeMap::new();
+    for medicine in books.medicines.keys() {
+        let mut wanted: BTreeSet<_> =
+            page.parts.iter().map(|it| &it.place).filter(|it| it.medicine == *medicine).collect();
+        replay((&books, page.history(&books, medicine)?), medicine, query.language, &mut |place, row| {
+            rows.extend(wanted.take(&place).map(|place| (place, row)));
+        })?;
+    }
+    let mut sales = Sales::new(books, Vec::new());
+    let mut found = Vec::new();
+    for PagePart { place, lines, .. } in &page.parts {
+        let Some(row) = rows.get(place) else { continue };
+        found.extend(sales.lines(row)?.into_iter().rev().take(lines.end).skip(lines.start));
+    }
+    add_notes(records, &mut found, None)?;
     Ok(SaleList {
         from: format_day(period.from),
         to: format_day(period.to),
         currency: sales.books.currency,
-        total: sales.total,
-        lines: page.into_iter().map(|sale| sale.line).collect(),
+        total: page.total,
+        lines: found.into_iter().map(|sale| sale.line).collect(),
     })
 }
 
 impl Sales {
-    /// Replays the books.
-    pub(super) fn read(books: Books, language: Language) -> Result<Self, Problem> {
+    /// Replays the books of a period. Refuses one with too many lines.
+    pub(super) fn read(node: &Node, member: MemberId, period: Period, language: Language) -> Result<Self, Problem> {
+        sale_counts::backfill(node, member)?;
+        let books = Books::open(node, member, period, None)?;
+        if books.book.sale_days(period.from, period.to)?.iter().map(|(_, lines)| lines).sum::<u64>() > MAX_LINES {
+            return Err(invalid::parameter("from").because("invalid.period-lines").with("max", MAX_LINES));
+        }
         let mut rows = Vec::new();
-        let mut total = 0;
         for medicine in books.medicines.keys() {
-            let found = rows_of(&books, medicine, language)?;
-            total += found.iter().map(|it| it.lines).sum::<usize>();
-            if total > MAX_LINES {
-                return Err(invalid::parameter("from").because("invalid.period-lines").with("max", MAX_LINES));
-            }
-            rows.extend(found);
+            let history = MedicineHistory::until_opening(&books, medicine)?;
+            replay((&books, history), medicine, language, &mut |_, row| rows.push(row))?;
         }
         rows.sort_by_key(|it| it.time);
-        Ok(Self { books, total, rows, done: 0, prices: BTreeMap::new(), expiries: BTreeMap::new() })
+        Ok(Self::new(books, rows))
+    }
+
+    const fn new(books: Books, rows: Vec<SaleRow>) -> Self {
+        Self { books, rows, done: 0, prices: BTreeMap::new(), expiries: BTreeMap::new() }
+    }
+
+    /// Returns the number of rows that [`Self::next_part`] has read, and the number of all.
+    pub(super) const fn progress(&self) -> (usize, usize) {
+        (self.done, self.rows.len())
     }
 
     /// Reads the next few hundred lines, oldest first, with their notes. Returns none at the end.
@@ -120,19 +142,6 @@ impl Sales {
         }
         add_notes(records, &mut part, reader)?;
         Ok(part)
-    }
-
-    /// Reads a page of the lines, newest first.
-    fn newest(&mut self, page: Page) -> Result<Vec<Sale>, Problem> {
-        let places = self.rows.iter().rev().flat_map(|row| (0..row.lines).rev().map(move |line| (row, line)));
-        let places: Vec<_> = page.of(places).map(|(row, line)| (row.clone(), line)).collect();
-        let mut found = Vec::new();
-        // The last line of each row comes first, so a row's lines end at 0 or with the page.
-        for of_row in places.chunk_by(|(_, line), _| *line > 0) {
-            let Some((row, newest)) = of_row.first() else { continue };
-            found.extend(self.lines(row)?.into_iter().take(newest + 1).rev().take(of_row.len()));
-        }
-        Ok(found)
     }
 
     fn lines(&mut self, sale: &SaleRow) -> Result<Vec<Sale>, Problem> {
@@ -195,35 +204,33 @@ fn add_notes(
     Ok(())
 }
 
-fn rows_of(books: &Books, medicine: &ProductCode, language: Language) -> Result<Vec<SaleRow>, Problem> {
+/// Replays a medicine's history, and passes on each row that dispensed or reversed.
+fn replay(
+    (books, mut history): (&Books, MedicineHistory<'_>),
+    medicine: &ProductCode,
+    language: Language,
+    visit: &mut dyn FnMut(Place, SaleRow),
+) -> Result<(), Problem> {
     let name = name_with_strength(&books.book.index(), books.member, medicine, language)?;
     let mut stocks = BTreeMap::<StockKey, Arc<SoldStock>>::new();
-    let mut seen = BTreeSet::new();
-    let mut rows = Vec::<SaleRow>::new();
-    MedicineHistory::until_opening(books, medicine)?.replay(&mut |_, _, posting| {
+    let mut of_moment = BTreeSet::<Place>::new();
+    history.replay(&mut |_, _, posting| {
         let Posting::Sale(movement, _, cost) = posting else { return Ok(()) };
         let CardRow { time, position, key, .. } = &movement.row;
+        let place = Place::of(medicine, &movement.row);
         // An event has a row for each location, but the packs of a batch are read together.
-        if rows.last().is_some_and(|last| last.time != *time) {
-            seen.clear();
+        if of_moment.first().is_some_and(|earlier| earlier.time != *time) {
+            of_moment.clear();
         }
-        if key.is_serialised && !seen.insert((*position, key.product.clone(), key.lot.clone())) {
-            return Ok(());
+        if of_moment.insert(place.clone()) {
+            let new = || Arc::new(SoldStock { key: key.clone(), size: movement.size, name: name.clone() });
+            let stock = Arc::clone(stocks.entry(key.clone()).or_insert_with(new));
+            visit(place, SaleRow { time: *time, position: *position, stock, units: movement.flows.dispensed, cost });
         }
-        let new = || Arc::new(SoldStock { key: key.clone(), size: movement.size, name: name.clone() });
-        rows.push(SaleRow {
-            time: *time,
-            position: *position,
-            stock: Arc::clone(stocks.entry(key.clone()).or_insert_with(new)),
-            units: movement.flows.dispensed,
-            cost,
-            lines: handovers::count(books, movement)?,
-        });
         Ok(())
-    })?;
-    Ok(rows)
+    })
 }
 
-/// Maximum number of lines in a period. A workbook has room for them.
-const MAX_LINES: usize = 1_000_000;
+/// Maximum number of lines in an export or a comparison. A workbook has room for them.
+const MAX_LINES: u64 = 1_000_000;
 const NOTES_PER_TRANSACTION: usize = 500;

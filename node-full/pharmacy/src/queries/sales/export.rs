@@ -2,7 +2,6 @@
 
 use super::{
     dispensings::{Sale, Sales},
-    movements::Books,
     types::SaleKind,
 };
 use crate::domain::stock::inventory::service::balance::Period;
@@ -34,7 +33,7 @@ impl SalesExport {
         period: Period,
         (language, format): (Language, ListFileFormat),
     ) -> Result<Self, Problem> {
-        let sales = Sales::read(Books::open(node, caller.member, period, None)?, language)?;
+        let sales = Sales::read(node, caller.member, period, language)?;
         let headings = phrase("columns.trace-export", &[("currency", &sales.books.currency)], language);
         let mut export = Self { sales, caller: caller.clone(), language, writer: None, rows: Vec::new() };
         export.rows = export.read_rows(node, records)?;

@@ -20,11 +20,10 @@ use medproof_core::{
     identity::{Lot, MemberId, PackId},
     log::LeafIndex,
 };
-use medproof_ledger::{
-    index::LedgerIndex,
-    items::{self, CanonicalItem},
+use medproof_platform::{
+    history::{self, lot_at, packs_of},
+    submit::actor::RequestActor,
 };
-use medproof_platform::{history, submit::actor::RequestActor};
 use medproof_records::DispensingKey;
 use medproof_rules::body::{Act, number};
 
@@ -47,22 +46,16 @@ pub(crate) struct Handover {
 /// Returns the position that decides a movement's selling price.
 pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
     let own = position(&movement.row);
-    let is_correction = !movement.row.key.is_serialised
-        && Correction::of_entry(books.book.rows(), books.member, movement.row.position)?.is_some();
-    if movement.flows.dispensed > 0 && !is_correction {
+    if !refers_back(books, &movement.row, movement.flows.dispensed)? {
         return Ok(own);
     }
     Ok(of_movement(books, movement)?.first().map_or(own, |found| found.sold_at))
 }
 
-/// Counts the handovers of a movement. A dispensing from one pack or batch needs no history for that.
-pub(super) fn count(books: &Books, movement: &Movement) -> Result<usize> {
-    if !movement.row.key.is_serialised {
-        return Ok(1);
-    }
-    let act = history::act_at(&books.book.index(), LeafIndex(movement.row.position))?;
-    let is_single = matches!(act, Act::Dispense(_) | Act::DispensePartly(_)) && packs_of(&act).len() == 1;
-    if is_single && !movement.size.is_resized { Ok(1) } else { Ok(of_movement(books, movement)?.len()) }
+/// Returns true if a row that dispensed `units` reverses or corrects an earlier one.
+pub(super) fn refers_back(books: &Books, row: &CardRow, units: i64) -> Result<bool> {
+    Ok(units <= 0
+        || !row.key.is_serialised && Correction::of_entry(books.book.rows(), books.member, row.position)?.is_some())
 }
 
 /// Lists the handovers of a movement.
@@ -157,25 +150,4 @@ fn of_event(book: &StockBook, member: MemberId, row: &CardRow) -> Result<Vec<Han
         });
     }
     Ok(found)
-}
-
-/// Returns the batch under which the event at `position` booked a pack. It may have been corrected since.
-fn lot_at(index: &LedgerIndex<'_>, pack: &PackId, position: u64) -> Result<Option<Lot>> {
-    let steps = index.custody(&index.paths().pack(pack))?;
-    let is_corrected = steps.iter().any(|(at, step)| at.0 > position && step.entry().kind == number::PACK_LOT_CORRECT);
-    if !is_corrected {
-        return Ok(index.item(&index.paths().pack(pack))?.and_then(|row| row.lot));
-    }
-    let names_lot = |kind| matches!(kind, number::PACK_RECORD | number::PACK_LOT_CORRECT);
-    let last = steps.iter().rfind(|(at, step)| at.0 < position && names_lot(step.entry().kind));
-    Ok(match last.map(|(at, _)| history::act_at(index, *at)).transpose()? {
-        Some(Act::PackRecord(fields)) => Some(fields.lot),
-        Some(Act::PackLotCorrect(fields)) => Some(fields.lot),
-        _ => None,
-    })
-}
-
-fn packs_of(act: &Act) -> Vec<PackId> {
-    let pack = |item| if let CanonicalItem::Pack(pack) = item { Some(pack) } else { None };
-    items::affected_by(act).into_iter().filter_map(pack).collect()
 }

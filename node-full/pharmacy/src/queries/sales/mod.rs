@@ -11,6 +11,7 @@ pub(crate) mod handovers;
 mod holding;
 mod movements;
 mod origin;
+mod page;
 mod removals;
 mod resales;
 mod resized;

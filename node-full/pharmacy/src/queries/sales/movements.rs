@@ -37,7 +37,7 @@ use crate::domain::{
     trade::service::orders::index::Orders,
 };
 use medproof_core::{
-    coverage::LotKey,
+    coverage::{LotKey, is_same_lot},
     header::UnixMillis,
     identity::{MemberId, PackId, ProductCode},
 };
@@ -56,8 +56,8 @@ pub(super) struct Books {
     pub(super) currency: String,
     pub(super) orders: Orders,
     /// The links at the end of the period.
-    links: PastLinks,
-    times: Range<UnixMillis>,
+    pub(super) links: PastLinks,
+    pub(super) times: Range<UnixMillis>,
     /// The closing stock of each line that had stock or moved, by the medicine's main code.
     pub(super) medicines: BTreeMap<ProductCode, Vec<(StockKey, i64)>>,
 }
@@ -68,6 +68,10 @@ pub(super) type BatchKey = (String, u64);
 /// The history of one medicine.
 pub(super) struct MedicineHistory<'a> {
     books: &'a Books,
+    /// The start of the replay, which is the period's or later.
+    start: UnixMillis,
+    /// The only batches to replay.
+    only: Option<BTreeSet<BatchKey>>,
     costs: EnteredCosts,
     prices: BTreeMap<ProductCode, PriceHistory>,
     sizes: BTreeMap<StockKey, LineSize>,
@@ -130,25 +134,37 @@ impl Books {
         period: Period,
         only: Option<&ProductCode>,
     ) -> Result<Self, Problem> {
+        let mut books = Self::without_medicines(node, member, period)?;
+        for product in costs::amended_products(books.book.rows(), member, &books.times)? {
+            books.medicines.entry(books.main_code(&product)?).or_default();
+        }
+        for (key, [_, units]) in balance::figures(&books.book, period.from, period.to)? {
+            books.medicines.entry(books.main_code(&key.product)?).or_default().push((key, units.on_hand));
+        }
+        if let Some(main) = only.map(|product| books.medicine(product)).transpose()? {
+            books.medicines.retain(|code, _| *code == main);
+        }
+        Ok(books)
+    }
+
+    /// Like [`Self::open`], but leaves it to the caller to add `medicines`.
+    pub(super) fn without_medicines(node: &Node, member: MemberId, period: Period) -> Result<Self, Problem> {
         let book = StockBook::open(node, member)?;
-        let index = book.index();
         let times = period.times(node);
-        let links = PastLinks::before(&index, member, times.end)?;
-        let main_code = |code: &ProductCode| links::canonical(&index, code).map(|code| links.main_code(&code).clone());
-        let mut medicines = BTreeMap::<_, Vec<_>>::new();
-        for product in costs::amended_products(book.rows(), member, &times)? {
-            medicines.entry(main_code(&product)?).or_default();
-        }
-        for (key, [_, units]) in balance::figures(&book, period.from, period.to)? {
-            medicines.entry(main_code(&key.product)?).or_default().push((key, units.on_hand));
-        }
-        if let Some(product) = only {
-            index.product(product)?.ok_or_else(|| Problem::new(medproof_rules::Rule::ProductAbsent))?;
-            let main = main_code(product)?;
-            medicines.retain(|code, _| *code == main);
-        }
+        let links = PastLinks::before(&book.index(), member, times.end)?;
         let currency = settings::read(book.rows(), member)?.currency;
-        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines })
+        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines: BTreeMap::new() })
+    }
+
+    /// Returns the main code of a product's medicine.
+    pub(super) fn main_code(&self, product: &ProductCode) -> Result<ProductCode, Problem> {
+        Ok(self.links.main_code(&links::canonical(&self.book.index(), product)?).clone())
+    }
+
+    /// Like [`Self::main_code`], but refuses an unknown product.
+    pub(super) fn medicine(&self, product: &ProductCode) -> Result<ProductCode, Problem> {
+        self.book.index().product(product)?.ok_or_else(|| Problem::new(medproof_rules::Rule::ProductAbsent))?;
+        self.main_code(product)
     }
 
     /// Reads the selling prices of a product.
@@ -185,23 +201,47 @@ impl Books {
 impl<'a> MedicineHistory<'a> {
     /// Reads a medicine's movements, and replays those before the period.
     pub(super) fn until_opening(books: &'a Books, medicine: &ProductCode) -> Result<Self, Problem> {
+        Self::until(books, medicine, books.times.start, None)
+    }
+
+    /// Like [`Self::until_opening`], up to a later `start` and for `only` some batches. A dispensing's cost does not
+    /// depend on that, but a reversal's does if its dispensing is before `start`.
+    pub(super) fn until(
+        books: &'a Books,
+        medicine: &ProductCode,
+        start: UnixMillis,
+        only: Option<BTreeSet<BatchKey>>,
+    ) -> Result<Self, Problem> {
         let codes = books.links.products(medicine);
         let costs = EnteredCosts::read(&books.book.index(), books.member, &codes, &books.currency)?;
-        let (prices, sizes, batches, movements, corrected, taken_back) = Default::default();
-        let mut history = Self { books, costs, prices, sizes, batches, movements, applied: 0, corrected, taken_back };
+        let (prices, sizes, batches, movements, applied, corrected, taken_back) = Default::default();
+        let mut history =
+            Self { books, start, only, costs, prices, sizes, batches, movements, applied, corrected, taken_back };
         for code in &codes {
             history.prices.insert(code.clone(), books.prices(code)?);
         }
         history.add_closing_stock(medicine)?;
         history.read_back(&codes)?;
-        history.replay_before(books.times.start, &mut |_, _, _| Ok(()))?;
+        history.replay_before(start, &mut |_, _, _| Ok(()))?;
         Ok(history)
+    }
+
+    fn is_wanted(&mut self, key: &StockKey) -> Result<bool, Problem> {
+        let Some(only) = &self.only else { return Ok(true) };
+        if !only.iter().any(|(lot, _)| is_same_lot(lot, key.lot.as_str())) {
+            return Ok(false);
+        }
+        let key = batch_key(key, self.size(key)?.contents);
+        Ok(self.only.as_ref().is_some_and(|only| only.contains(&key)))
     }
 
     fn add_closing_stock(&mut self, medicine: &ProductCode) -> Result<(), Problem> {
         let books = self.books;
         let mut resized = BTreeSet::new();
         for (key, units) in books.medicines.get(medicine).into_iter().flatten() {
+            if !self.is_wanted(key)? {
+                continue;
+            }
             self.batch(key)?.account.holding.units += units;
             let size = self.size(key)?;
             if size.is_resized && resized.insert((&key.product, &key.lot)) {
@@ -332,9 +372,9 @@ impl<'a> MedicineHistory<'a> {
     fn read_back(&mut self, codes: &[ProductCode]) -> Result<(), Problem> {
         let Books { book, times, .. } = self.books;
         // A correction in the period needs its receipt, however old that is.
-        let amended = self.costs.amendments().filter(|(time, ..)| times.contains(time));
+        let amended = self.costs.amendments().filter(|(time, ..)| (self.start..times.end).contains(time));
         let received = amended.map(|(.., it)| UnixMillis(it.received_ms.saturating_sub(MAX_CLOCK_SKEW_MS)));
-        let start = received.fold(times.start, UnixMillis::min);
+        let start = received.fold(self.start, UnixMillis::min);
         let mut cards: Vec<_> = codes.iter().map(|code| book.card_before(code, times.end).peekable()).collect();
         loop {
             // An error has no order and comes first.
@@ -354,7 +394,9 @@ impl<'a> MedicineHistory<'a> {
                     continue;
                 }
             }
-            self.take_back(row)?;
+            if self.is_wanted(&row.key)? {
+                self.take_back(row)?;
+            }
         }
     }
 
@@ -463,7 +505,7 @@ pub(super) const fn position(row: &CardRow) -> Position {
 /// A receiver of each posting, with its batch and its product's selling prices.
 pub(super) type Post<'a> = dyn FnMut(&BatchKey, Option<&PriceHistory>, Posting<'_>) -> Result<(), Problem> + 'a;
 
-fn batch_key(key: &StockKey, contents: PackContents) -> BatchKey {
+pub(super) fn batch_key(key: &StockKey, contents: PackContents) -> BatchKey {
     (LotKey::from(&key.lot).as_str().into(), contents.size())
 }
 

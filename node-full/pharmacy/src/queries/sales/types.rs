@@ -247,3 +247,11 @@ pub enum FindingKind {
     /// Listed as a whole pack but dispensed in part, or the other way round.
     SplitDiffers,
 }
+
+/// The progress of a comparison.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[non_exhaustive]
+pub struct Progress {
+    /// The share of the work that is done, 0 to 100.
+    pub percent: u8,
+}

@@ -23,7 +23,10 @@ use medproof_core::{
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names::product_text, page::Page, problem::Problem};
 use medproof_rules::Rule;
-use std::{collections::BTreeMap, ops::Range};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+};
 
 /// The parameters of a stock balance.
 pub struct BalanceQuery {
@@ -157,6 +160,25 @@ pub(crate) fn figures(book: &StockBook, from: Day, to: Day) -> Result<BTreeMap<S
     }
     figures.retain(|_, row| *row != [BalanceFigures::default(); 2]);
     Ok(figures)
+}
+
+/// Returns the base units of some products' lines at the end of the day `to`. Empty lines may be missing.
+pub(crate) fn closing_units(
+    book: &StockBook,
+    products: &BTreeSet<ProductCode>,
+    to: Day,
+) -> Result<BTreeMap<StockKey, i64>> {
+    let mut units = BTreeMap::new();
+    for product in products {
+        units.extend(book.amounts(Some(product))?.into_iter().map(|(key, _, units)| (key, signed(units))));
+    }
+    for (_, key, movements) in book.days_since(Day(to.0 + 1))? {
+        if products.contains(&key.product) {
+            let change = movements.units(&key, book.contents(&key)?).net();
+            *units.entry(key).or_default() -= change;
+        }
+    }
+    Ok(units)
 }
 
 fn first_of_month(day: Day) -> Day {

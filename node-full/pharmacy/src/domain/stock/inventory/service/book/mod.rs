@@ -6,6 +6,7 @@
 pub(crate) mod contents;
 mod replay;
 mod rows;
+pub(crate) mod sale_counts;
 mod stays;
 
 use self::replay::{JournalReplay, LogReplay};
@@ -192,6 +193,7 @@ fn adopt_time_zone(node: &Node, member: MemberId) -> Result {
             let ((_, _, time, _, key), movements) = row?;
             replay::add_to_day(tx, member, node.local_day(time), key, movements)?;
         }
+        sale_counts::recount(tx, node, member)?;
         TIME_ZONES.insert(tx, &member, &zone)
     })
 }
@@ -241,7 +243,7 @@ const BY_BATCH: Table<BatchKey, ()> = Table::new("book2-batch");
 /// The packs on hand, if there are any, and their units as [`Movements`] stores them.
 const TOTALS: Table<(MemberId, StockKey), (u64, i64)> = Table::new("book2-total");
 /// The stock cards. The position tells apart the movements of one moment.
-const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), Movements> = Table::new("book2-card");
+const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), rows::SparseMovements> = Table::new("book2-card");
 /// The base units in a full pack with a serial, by batch.
 const FULL_PACKS: Table<(MemberId, ProductCode, Lot), u16> = Table::new("book2-full-pack");
 /// The batches whose value in [`FULL_PACKS`] has changed.

@@ -1,9 +1,10 @@
 //! Applies the log's events and the journal's entries to a member's stock book.
 
 use super::{
-    ADJUSTMENTS, BookedPack, CARD, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS, Movements,
-    PACKS, RESIZED, StockKey, TOTALS,
+    ADJUSTMENTS, BookedPack, CARD, CardRow, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS,
+    Movements, PACKS, RESIZED, StockKey, TOTALS,
     contents::PastContents,
+    sale_counts,
     stays::{self, PackMove},
 };
 use crate::domain::stock::{
@@ -74,6 +75,7 @@ impl Projection for JournalReplay<'_> {
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        sale_counts::Source::Journal.advance(tx, self.1, position)?;
         let entry = journal::entry(index.view(), self.1, position + 1)?;
         let units = entry.units.map_or(entry.change, |units| units.change);
         let flow = match entry.kind {
@@ -92,7 +94,7 @@ impl Projection for JournalReplay<'_> {
         let mut movements = Movements::default();
         movements.book(flow, entry.change, units - entry.change * size);
         let key = StockKey { product, lot, location, is_serialised: false };
-        add_movements(tx, (self.0, self.1), (UnixMillis(entry.time_ms), entry.number), key, movements)
+        add_movements(tx, (self.0, index, self.1), (UnixMillis(entry.time_ms), entry.number), key, movements)
     }
 }
 
@@ -106,6 +108,7 @@ impl Projection for LogReplay<'_> {
     }
 
     fn apply(&self, tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: u64) -> Result {
+        sale_counts::Source::Log.advance(tx, self.1, position)?;
         let position = LeafIndex(position);
         let (flows, past) = Default::default();
         EventPosting { tx, index: *index, member: self.1, position, flows, moves: Vec::new(), past }.apply_event(self.0)
@@ -174,7 +177,7 @@ impl EventPosting<'_> {
         self.moves.into_iter().try_for_each(|moved| stays::note(self.tx, self.member, moved, moved_at))?;
         self.flows
             .into_iter()
-            .try_for_each(|(key, moved)| add_movements(self.tx, (node, self.member), moment, key, moved))
+            .try_for_each(|(key, moved)| add_movements(self.tx, (node, &self.index, self.member), moment, key, moved))
     }
 
     /// Returns the column for units that a request takes from a pack: `usual`, unless a stocktake made the request.
@@ -300,13 +303,15 @@ impl EventPosting<'_> {
 /// Adds the movements of one moment and position to the stock card, to the sums of their day, and to the total.
 fn add_movements(
     tx: &Transaction<'_>,
-    (node, member): (&Node, MemberId),
+    (node, index, member): (&Node, &LedgerIndex<'_>, MemberId),
     (time, position): (UnixMillis, u64),
     key: StockKey,
     movements: Movements,
 ) -> Result {
     CARD.insert(tx, &(member, key.product.clone(), time, position, key.clone()), &movements)?;
-    add_to_day(tx, member, node.local_day(time), key.clone(), movements)?;
+    let day = node.local_day(time);
+    add_to_day(tx, member, day, key.clone(), movements)?;
+    sale_counts::add(tx, index, (member, day), &CardRow { time, position, key: key.clone(), movements })?;
     let key = (member, key);
     let (packs, units) = TOTALS.get(tx, &key)?.unwrap_or_default();
     let (more_packs, more_units) = movements.net();

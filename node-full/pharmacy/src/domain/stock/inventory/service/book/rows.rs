@@ -5,7 +5,7 @@ use crate::domain::{
     stock::{counted::service::batch::signed, inventory::types::balance::StockFlows},
 };
 use medproof_basics::{
-    db::{Codec, CodecError},
+    db::{Codec, CodecError, Value},
     struct_codec,
 };
 use medproof_core::{
@@ -51,8 +51,11 @@ pub(crate) struct Movements {
     pub(crate) packs: StockFlows,
     /// For packs with serials, the base units. For counted stock, the base units beyond those of `packs` full packs, so
     /// that a corrected pack size also corrects the past.
-    stored_units: StockFlows,
+    pub(super) stored_units: StockFlows,
 }
+
+/// The format of [`Movements`] whose compact form is a bit mask u16 of the columns that are not zero, and those columns.
+pub(super) struct SparseMovements;
 
 /// A column of the stock balance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -180,6 +183,39 @@ impl Codec for StockFlows {
             *flows.column(flow) = i64::from_be_bytes(reader.array()?);
         }
         Ok(flows)
+    }
+}
+
+impl Value for SparseMovements {
+    type Item = Movements;
+
+    fn to_row(item: &Movements) -> Result<Vec<u8>, CodecError> {
+        Ok(item.encoded())
+    }
+
+    fn to_compact_row(item: &Movements) -> Result<Vec<u8>, CodecError> {
+        let full = item.encoded();
+        let mut mask = 0_u16;
+        let mut columns = Vec::new();
+        for (bit, column) in full.as_chunks::<8>().0.iter().enumerate().filter(|(_, it)| **it != [0; 8]) {
+            mask |= 1 << bit;
+            columns.extend(column);
+        }
+        Ok((mask, columns).encoded())
+    }
+
+    fn from_row(bytes: &[u8]) -> Result<Movements, CodecError> {
+        let mut full = [0; 2 * Flow::ALL.len() * 8];
+        if bytes.len() == full.len() {
+            return Movements::decode_exact(bytes);
+        }
+        let mut reader = Reader::new(bytes);
+        let mask = reader.u16()?;
+        for (_, column) in full.as_chunks_mut::<8>().0.iter_mut().enumerate().filter(|(bit, _)| mask >> bit & 1 == 1) {
+            *column = reader.array()?;
+        }
+        reader.finish()?;
+        Movements::decode_exact(&full)
     }
 }
 
