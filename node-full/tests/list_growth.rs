@@ -11,13 +11,15 @@ use medproof_basics::{
     caller::{PurposeOfUse, StaffRole},
     rows::RowChange,
 };
-use medproof_core::identity::MemberId;
+use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_ledger::index::LedgerIndex;
+use medproof_platform::{lot_packs::LotPacks, projection::catch_up};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, ops::Range};
 
 /// The first page of each list. A list with a fixed page size is asked for five rows, so that both histories fill it.
-const LISTS: [&str; 18] = [
+const LISTS: [&str; 19] = [
     "/v1/alerts?open=true",
     "/v1/alerts?most=5",
     "/v1/audit/entries?most=5",
@@ -28,6 +30,7 @@ const LISTS: [&str; 18] = [
     "/v1/purchase-orders?status=open,partly-delivered&most=200",
     "/v1/recalls",
     "/v1/recalls/reports",
+    "/v1/sales?from=2020-01-01&most=5",
     "/v1/stock?current=true&wards=true",
     "/v1/stock/counted",
     "/v1/stock/journal?most=5",
@@ -114,6 +117,40 @@ async fn ten_times_the_finished_trades_read_no_more_rows() {
         counts.push([rows_read(&mut chain.0, HOSPITAL, &lists).await, rows_read(&mut chain.0, MAKER, &lists).await]);
     }
     counts[0].iter().zip(&counts[1]).for_each(|(short, long)| assert_no_growth(short, long));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_batch_is_read_without_the_other_packs_of_its_medicine() {
+    let mut node = TestNode::new(&unlimited()).await;
+    let receive = async |lot: &str, serials: Range<u32>| {
+        let line =
+            |it| json!({ "code": pack(AMOXICILLIN, lot, &format!("S{it}")), "medicine": { "name_en": "Amoxicillin" } });
+        post(&node, ME, "/v1/goods-in", json!({ "lines": Vec::from_iter(serials.map(line)) })).await;
+    };
+    for (lot, serials) in [("A", 0..3), ("B", 3..300), ("C", 300..302)] {
+        receive(lot, serials).await;
+    }
+    post(&node, ME, "/v1/packs/correct-batch", json!({ "code": pack(AMOXICILLIN, "A", "S0"), "lot": "C" })).await;
+    catch_up(&node.node, &LotPacks).unwrap();
+    receive("A", 302..303).await;
+    node.stop_consensus().await;
+    let read = |lots: &[&str]| {
+        let (view, before) = (node.node.view(), node.node.ledger().store().rows_read());
+        let product = ProductCode::from_gtin14(AMOXICILLIN).unwrap();
+        let lots = Vec::from_iter(lots.iter().map(|it| Lot::new(it).unwrap()));
+        let mut count = 0;
+        LedgerIndex::new(&view)
+            .each_pack(&product, &lots, |_, _| {
+                count += 1;
+                Ok(())
+            })
+            .unwrap();
+        (count, node.node.ledger().store().rows_read() - before < 30)
+    };
+    // The projection does not know the newest pack of A yet.
+    assert_eq!([read(&["A"]), read(&["C"])], [(3, false), (3, true)]);
+    catch_up(&node.node, &LotPacks).unwrap();
+    assert_eq!([read(&["A"]), read(&["C", "A", "C", "D"]), read(&["B"])], [(3, true), (6, true), (297, false)]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -5,14 +5,19 @@
 
 use crate::test_node::{TestNode, TestResponse};
 use axum::http::StatusCode;
-use medproof_basics::{code::Code, error::NodeError, keyring::to_hex};
-use medproof_core::{anchor::Anchor, disclosure::Disclosure, encoding::Message, plain::Client};
+use medproof_basics::{code::Code, error::NodeError, keyring::to_hex, rows::RowChange};
+use medproof_core::{anchor::Anchor, disclosure::Disclosure, encoding::Message, header::UnixMillis, plain::Client};
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
     http::limits::RateLimits,
 };
 use serde_json::{Value, json};
-use std::{fs, path::Path};
+use std::{
+    fs,
+    path::Path,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 /// A marker string that occurs only in patient data, so finding it anywhere else reveals a leak.
 const CANARY: &str = "Canarysson";
@@ -269,7 +274,7 @@ async fn disclosed_fields_verify_against_the_ledger_and_nothing_else_leaks() {
         client.verify_record(&shown.body, &proof.body, ward.server.now_ms()).expect("a proof")
     };
     assert_eq!(verify().await, None, "it waits for its moment");
-    let later = medproof_core::header::UnixMillis(ward.server.now_ms() + 15 * 60_000);
+    let later = UnixMillis(ward.server.now_ms() + 15 * 60_000);
     assert!(ward.server.app.commit_records(later).await.is_ok());
     assert_eq!(verify().await, Some(true));
     assert_eq!(ward.server.app.records.due(later, None).expect("read"), []);
@@ -328,6 +333,68 @@ async fn erasure_removes_the_patient_and_the_old_key() {
     fs::rename(keys.join("away"), keys.join("records-2.key")).expect("moved");
     let ward = WardFixture::from_node(ward.server.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_that_does_not_wait_is_a_warning_until_the_old_key_is_gone() {
+    let ward = WardFixture::new().await;
+    let mut patients = Vec::new();
+    for number in ["7", "8", "9"] {
+        patients.push(ward.create("Patient", &patient("Lovelace", number)).await);
+    }
+    let records = &ward.server.app.records;
+    let admin = ward.server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
+    let warns =
+        async || ward.server.call("GET", "/v1/status", Some(&admin), "").await.text().contains("node.erasure-running");
+    assert!(!warns().await);
+    // The second erasure begins while the first one's pass is running.
+    for id in &patients[..2] {
+        let headers = [("authorization", ward.records.as_str()), ("prefer", "respond-async")];
+        let erased = ward.server.call_with("POST", &format!("/fhir/Patient/{id}/$erase"), &headers, "").await;
+        assert_eq!(erased.status, StatusCode::ACCEPTED);
+        assert_eq!(ward.get(&format!("/fhir/Patient/{id}")).await.status, StatusCode::NOT_FOUND);
+        assert_eq!(records.continue_erasure(), Ok(true));
+        assert!(warns().await);
+    }
+    let maintenance = tokio::spawn(Arc::clone(&ward.server.app.services).run_maintenance());
+    let started = Instant::now();
+    while warns().await {
+        assert!(started.elapsed() < Duration::from_secs(60));
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    maintenance.abort();
+    assert!(maintenance.await.is_err());
+    let keys = ward.server.node.folder().keys();
+    assert_eq!([1, 2, 3].map(|epoch| keys.join(format!("records-{epoch}.key")).exists()), [false, false, true]);
+    assert_eq!(ward.restarted().await.total("/fhir/Patient?name=love").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rows_are_compact_and_commitments_share_events_only_from_rules_version_5_on() {
+    for (version, is_compact, events) in [(4, false, 3), (5, true, 1)] {
+        let ward = WardFixture::from_node(TestNode::with_rules_version(version).await);
+        let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
+        for _ in 0..3 {
+            let record = ward.create("MedicationDispense", &dispense(&ada)).await;
+            assert_eq!(ward.get(&format!("/fhir/MedicationDispense/{record}")).await.json()["status"], "completed");
+        }
+        let app = &ward.server.app;
+        let newest = |table| app.rows.last(table, None, 1).expect("read").remove(0).1;
+        assert_eq!(serde_json::from_slice::<Value>(&newest("audit")[32..]).is_err(), is_compact);
+        assert_eq!(newest("record-access").len() < 160, is_compact);
+        let (later, log_size) = (UnixMillis(u64::MAX), || ward.server.node.view().log_size().0);
+        let (before, due) = (log_size(), app.rows.from("record-due", &[], 9).expect("read"));
+        app.commit_records(later).await.expect("committed");
+        assert_eq!(log_size() - before, events);
+
+        // A crash has left two of them in the queue. They must not hold up a new one.
+        let again =
+            due.into_iter().take(2).map(|(key, value)| RowChange { table: "record-due", key, value: Some(value) });
+        app.rows.put(again.collect()).expect("written");
+        ward.create("MedicationDispense", &dispense(&ada)).await;
+        app.commit_records(later).await.expect("committed");
+        assert_eq!((log_size() - before, app.records.due(later, None)), (events + 1, Ok(Vec::new())));
+    }
 }
 
 /// A patient logs in with an invitation code issued by staff, and cannot see the data of other patients.

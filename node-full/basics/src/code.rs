@@ -276,6 +276,7 @@ codes! {
     NodeKeyMode = "node.key.mode" => Internal,
     NodeKeyOwner = "node.key.owner" => Internal,
     NodeKitShared = "node.kit.shared" => Internal,
+    NodeErasureRunning = "node.erasure-running" => Internal,
     NodeLogLost = "node.log-lost" => Internal,
     NodeKitCode = "node.kit.code" => Internal,
     NodeKitFormat = "node.kit.format" => Internal,

@@ -11,6 +11,7 @@ pub mod countersigner;
 pub mod history;
 pub mod job;
 pub mod jpeg;
+pub mod lot_packs;
 pub mod permission;
 pub mod projection;
 pub mod submit;

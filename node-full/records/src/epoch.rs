@@ -121,6 +121,12 @@ pub fn destroy(path: &Path) -> Result {
     destroyed().map_err(|cause| NodeError::file(path, &cause))
 }
 
+/// Returns true if the folder still has the key of an older epoch, which an erasure has yet to destroy.
+pub fn is_erasure_running(folder: &DataFolder) -> bool {
+    let names = fs::read_dir(folder.keys()).into_iter().flatten().flatten().map(|entry| entry.file_name());
+    names.filter_map(|name| epoch_in_file_name(name.to_str()?)).count() > 1
+}
+
 /// Returns the epoch of a key file with this name, or `None` if it is not a key of patient records.
 pub fn epoch_in_file_name(name: &str) -> Option<u32> {
     name.strip_prefix(FILE_PREFIX)?.strip_suffix(FILE_SUFFIX)?.parse().ok()

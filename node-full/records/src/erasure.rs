@@ -9,7 +9,7 @@
 //! next start.
 
 use crate::{
-    AccessContext, PatientRecordStore, ResourceId, due,
+    AccessContext, DispensingKey, PatientRecordStore, ResourceId, due,
     tables::{self, METADATA, RecordTransaction},
 };
 use medproof_basics::{
@@ -19,11 +19,26 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::header::UnixMillis;
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::PoisonError};
+
+/// The table that a pass is re-encrypting, with the last key that it has done.
+#[derive(Clone)]
+pub(crate) enum RenewalStep {
+    Index(Option<u64>),
+    Secrets(Option<ResourceId>),
+    Links(Option<DispensingKey>),
+}
 
 impl PatientRecordStore {
     /// Erases a patient, the patients merged with them, and all their data. Fails while a record is within its retention period.
     pub fn erase(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
+        self.begin_erasure(context, patient)?;
+        self.finish_erasure()
+    }
+
+    /// Like [`Self::erase`], but only deletes the patient's rows. Their copies in freed pages and in backups can be
+    /// decrypted until [`Self::continue_erasure`] has returned false.
+    pub fn begin_erasure(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
         self.transaction(|storage| {
             if storage.was_erased(patient)? {
                 return Ok(());
@@ -34,27 +49,27 @@ impl PatientRecordStore {
             storage.begin_epoch(0)?;
             // With the root of the index in the new epoch, a start notices if that key file is missing.
             storage.renew_index(None).map(drop)
-        })?;
-        self.finish_erasure()
+        })
     }
 
-    /// Re-encrypts the index and all secrets from older epochs, then destroys the older files. Other requests can run between
-    /// batches.
+    /// Re-encrypts the next rows of older epochs, and after the last ones destroys their files. Returns false if there is
+    /// nothing to do. All erasures that begin during one pass over the rows share the next.
+    pub fn continue_erasure(&self) -> Result<bool> {
+        let mut pass = self.renewal.lock().unwrap_or_else(PoisonError::into_inner);
+        let first = || self.keys.unfinished().map(|epoch| (epoch, RenewalStep::Index(None)));
+        let Some((epoch, step)) = pass.clone().or_else(first) else { return Ok(false) };
+        let next = self.transaction(|storage| step.run(storage))?;
+        if next.is_none() {
+            self.keys.end_before(epoch)?;
+        }
+        *pass = next.map(|step| (epoch, step));
+        Ok(true)
+    }
+
+    /// Completes the erasures that have begun. Other requests can run meanwhile.
     pub(crate) fn finish_erasure(&self) -> Result {
-        let Some(epoch) = self.keys.unfinished() else { return Ok(()) };
-        let mut last = None;
-        while let Some(page) = self.transaction(|storage| storage.renew_index(last))? {
-            last = Some(page);
-        }
-        let mut last = None;
-        while let Some(id) = self.transaction(|storage| storage.renew(METADATA, last.as_ref()))? {
-            last = Some(id);
-        }
-        let mut last = None;
-        while let Some(key) = self.transaction(|storage| storage.renew_links(last.as_ref()))? {
-            last = Some(key);
-        }
-        self.keys.end_before(epoch)
+        while self.continue_erasure()? {}
+        Ok(())
     }
 
     /// Deletes a patient's rows. Fails while a record is within its retention period.
@@ -84,6 +99,21 @@ impl PatientRecordStore {
         due::cancel(storage.tx, &names)?;
         tables::remove_resource(storage.tx, patient)?;
         ERASED.insert(storage.tx, &patient, &context.now)
+    }
+}
+
+impl RenewalStep {
+    /// Re-encrypts one batch of rows, and returns the next step.
+    fn run(&self, storage: &RecordTransaction<'_>) -> Result<Option<Self>> {
+        Ok(match self {
+            Self::Index(last) => {
+                Some(storage.renew_index(*last)?.map_or(Self::Secrets(None), |it| Self::Index(Some(it))))
+            }
+            Self::Secrets(last) => {
+                Some(storage.renew(METADATA, last.as_ref())?.map_or(Self::Links(None), |it| Self::Secrets(Some(it))))
+            }
+            Self::Links(last) => storage.renew_links(last.as_ref())?.map(|it| Self::Links(Some(it))),
+        })
     }
 }
 

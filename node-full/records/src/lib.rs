@@ -75,7 +75,7 @@ pub use dispensing::DispensingKey;
 pub use dispensing_link::DispensingLink;
 pub use dispensing_notes::{BED_EXTENSION, DispensingNotes, WARD_EXTENSION};
 pub use due::PendingCommitment;
-pub use epoch::{destroy as destroy_key_file, epoch_in_file_name};
+pub use epoch::{destroy as destroy_key_file, epoch_in_file_name, is_erasure_running};
 pub use given::{GivenBatch, RecordsByPatient, code_key, coding_key};
 pub use id::ResourceId;
 pub use invitation::Invitation;
@@ -107,7 +107,10 @@ pub use search::{FhirSearch, codes};
 pub use search_terms::SearchParameter;
 pub use search_value::SearchValue;
 use serde::{Deserialize, Serialize};
-use std::{cmp::Reverse, sync::OnceLock};
+use std::{
+    cmp::Reverse,
+    sync::{Mutex, OnceLock},
+};
 use storage::{RecordKeys, ResourceMeta};
 pub use stored::StoredResource;
 use tables::RecordTransaction;
@@ -119,6 +122,8 @@ pub struct PatientRecordStore {
     db: Database,
     config: config::RecordsConfig,
     keys: RecordKeys,
+    /// The running pass of an erasure: the oldest epoch that it keeps, and its next step.
+    renewal: Mutex<Option<(u32, erasure::RenewalStep)>>,
     invitations: InvitationStore,
     links: PagingLinkKey,
     time_zone: OnceLock<TimeZone>,

@@ -17,7 +17,7 @@ use medproof_basics::{
     rows::RowStore,
 };
 use std::{
-    sync::{Arc, OnceLock},
+    sync::{Arc, Mutex, OnceLock},
     thread,
 };
 
@@ -69,6 +69,7 @@ impl PatientRecordStore {
             db: Database::new(rows),
             config,
             keys: RecordKeys::new(EpochSecrets::new(folder)),
+            renewal: Mutex::default(),
             invitations: InvitationStore::default(),
             links: PagingLinkKey::default(),
             time_zone: OnceLock::new(),

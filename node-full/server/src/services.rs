@@ -42,7 +42,9 @@ use medproof_platform::{
     api::problem::Problem,
     audit::service::{AuditLog, anchor},
     auth::service::accounts::{AccountStore, openid::OpenIdClient},
-    job, projection,
+    job,
+    lot_packs::LotPacks,
+    projection,
     projection::Projection,
     submit::{Submitter, in_flight::InFlightEvents, outbox::Outbox},
     witnesses::WitnessClient,
@@ -143,7 +145,28 @@ impl Services {
                 tokio::time::sleep(TICK).await;
             }
         };
-        tokio::join!(self.run_upkeep(), jobs, self.run_statements(), self.run_inspections(), self.run_key_loading());
+        tokio::join!(
+            self.run_upkeep(),
+            jobs,
+            self.run_statements(),
+            self.run_inspections(),
+            self.run_key_loading(),
+            self.run_erasures()
+        );
+    }
+
+    /// Replaces the key of patients' records after an erasure that did not wait for that.
+    async fn run_erasures(&self) {
+        loop {
+            match block_in_place(|| self.records.continue_erasure()) {
+                Ok(true) => tokio::task::yield_now().await,
+                Ok(false) => tokio::time::sleep(SHORT_TICK).await,
+                Err(error) => {
+                    tracing::error!(code = error.code().as_str(), "an erasure cannot go on");
+                    tokio::time::sleep(TICK).await;
+                }
+            }
+        }
     }
 
     /// Tells the other party of each order about its counted goods.
@@ -329,7 +352,8 @@ impl Services {
         if let Err(problem) = unwitnessed::check_all(&self.node) {
             tracing::error!(code = problem.code(), "the movements of controlled medicines were not checked");
         }
-        book::refresh(&self.node)
+        book::refresh(&self.node)?;
+        projection::refresh(&self.node, &LotPacks)
     }
 
     /// Records the audit log's newest hash on the ledger. Does nothing if there are no new entries.

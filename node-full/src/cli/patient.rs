@@ -87,6 +87,9 @@ pub(crate) enum PatientCommand {
     Erase {
         /// The patient.
         patient: String,
+        /// Return once the records are deleted; the node destroys the old key afterwards.
+        #[arg(long)]
+        no_wait: bool,
         #[command(flatten)]
         confirmation: ConfirmationArgs,
     },
@@ -194,12 +197,17 @@ impl PatientCommand {
                     json!({ "accesses": found }),
                 ))
             }
-            Self::Erase { patient, confirmation } => {
+            Self::Erase { patient, no_wait, confirmation } => {
                 confirmation.require_for(output, "ask.patient-erase", || {
                     let found = node.get(&format!("/fhir/Patient/{patient}"), &[]);
                     found.map_or_else(|_| patient.clone(), |found| patient_label(&found))
                 })?;
+                let node = if no_wait { node.with_header("prefer", "respond-async") } else { node };
                 node.post_empty(&format!("/fhir/Patient/{patient}/$erase"))?;
+                if no_wait {
+                    let line = output.phrase("note.erasure-running", &[("id", &patient)]);
+                    return Ok(CommandOutput::lines(vec![line], json!({ "patient": patient })));
+                }
                 if context.warnings.contains("not-backed-up") {
                     let line = output.phrase("note.erasure-incomplete", &[("id", &patient)]);
                     return Ok(CommandOutput::lines(vec![line], json!({ "patient": patient })));

@@ -1,12 +1,13 @@
 //! Queries on all packs of a lot, as a recall needs them.
 
 use super::{
-    LedgerIndex, StockStatus, lot_cache,
+    LedgerIndex, StockStatus,
     project::{pack_parent, pack_stock_status, unit_parent, unit_stock_status},
     tables,
 };
 use medproof_basics::{
     code::Code,
+    db::{Table, Transaction},
     error::{NodeError, Result},
 };
 use medproof_core::{
@@ -16,7 +17,7 @@ use medproof_core::{
     log::LeafIndex,
     state::{Path, Prefix},
 };
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 /// A pack's holder and status, taking the units around it into account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,43 +34,61 @@ pub struct PackStanding {
 impl LedgerIndex<'_> {
     /// Calls `visit` with the path and leaf of each pack of `lots`. `product` must be the canonical code.
     ///
-    /// The first call for a lot reads all packs of the product. Later ones read only the lot's, until it gains a pack.
+    /// It reads all packs of the product unless [`Self::note_lot_packs`] has been told about all of these.
     pub fn each_pack(
         &self,
         product: &ProductCode,
         lots: &[Lot],
         mut visit: impl FnMut(&Path, &leaf::Pack) -> Result,
     ) -> Result {
-        let [lot] = lots else { return self.scan_product(product, lots, &mut visit) };
-        let lot_path = self.paths().lot(product, lot);
-        if let Some(packs) = self.cached_packs(product, lot, &lot_path)? {
-            return packs.iter().try_for_each(|(path, pack)| visit(path, pack));
+        match self.noted_packs(product, lots)? {
+            Some(packs) => packs.iter().try_for_each(|(path, pack)| visit(path, pack)),
+            None => self.scan_product(product, lots, &mut visit),
         }
-        let mut paths = Vec::new();
-        self.scan_product(product, lots, &mut |path, pack| {
-            paths.push(*path);
-            visit(path, pack)
-        })?;
-        lot_cache::insert(lot_path, paths);
-        Ok(())
     }
 
-    /// Reads the packs at the lot's cached paths. Returns `None` unless they are as many as the stock counts for the lot,
-    /// which shows that none is missing.
-    fn cached_packs(
-        &self,
-        product: &ProductCode,
-        lot: &Lot,
-        lot_path: &Path,
-    ) -> Result<Option<Vec<(Path, leaf::Pack)>>> {
-        let Some(paths) = lot_cache::get(lot_path) else { return Ok(None) };
-        let mut packs = Vec::with_capacity(paths.len());
-        for path in paths.iter() {
-            let pack = self.view().leaf(path)?.map(|value| decode_pack(&value)).transpose()?.flatten();
-            packs.extend(pack.filter(|pack| pack.lot.path(path) == *lot_path).map(|pack| (*path, pack)));
+    /// Notes that the event at `position` gave these packs the lot. They must be of one product.
+    pub fn note_lot_packs(&self, tx: &Transaction<'_>, position: LeafIndex, lot: &Lot, packs: &[PackId]) -> Result {
+        let Some(first) = packs.first() else { return Ok(()) };
+        let hint = |pack| {
+            self.paths().pack(pack).as_bytes().iter().skip(PRODUCT_BYTES).take(HINT_BYTES).copied().collect::<Vec<_>>()
+        };
+        LOT_PACKS.insert(tx, &(first.product.clone(), lot.clone(), position), &packs.iter().flat_map(hint).collect())
+    }
+
+    /// Reads the lots' noted packs. Returns `None` unless they are as many as the stock counts, which shows that none is
+    /// missing.
+    fn noted_packs(&self, product: &ProductCode, lots: &[Lot]) -> Result<Option<Vec<(Path, leaf::Pack)>>> {
+        let start = self.product_prefix(product)?;
+        let mut firsts = BTreeSet::new();
+        let mut counted = 0;
+        for lot in BTreeSet::from_iter(lots) {
+            counted += self.stock(Some(product), Some(lot))?.iter().map(|row| row.packs).sum::<u64>();
+            if counted > MAX_NOTED_PACKS {
+                return Ok(None);
+            }
+            for hints in LOT_PACKS.under(self.view(), &(product.clone(), lot.clone())).values() {
+                for hint in hints?.chunks(HINT_BYTES) {
+                    let mut path = *start.first().as_bytes();
+                    path.iter_mut().skip(PRODUCT_BYTES).zip(hint).for_each(|(to, from)| *to = *from);
+                    firsts.insert(Path::new(path));
+                }
+            }
         }
-        let counted: u64 = self.stock(Some(product), Some(lot))?.iter().map(|row| row.packs).sum();
+        let wanted: HashSet<_> = lots.iter().map(|lot| self.paths().lot_ref(product, lot)).collect();
+        let mut packs = Vec::<(Path, leaf::Pack)>::with_capacity(firsts.len());
+        for first in &firsts {
+            let Some((path, value)) = self.view().leaves_from(first, 1)?.pop() else { continue };
+            if start.contains(&path) && packs.last().is_none_or(|(last, _)| *last != path) {
+                packs.extend(decode_pack(&value)?.filter(|pack| wanted.contains(&pack.lot)).map(|pack| (path, pack)));
+            }
+        }
         Ok((packs.len() as u64 == counted).then_some(packs))
+    }
+
+    fn product_prefix(&self, product: &ProductCode) -> Result<Prefix> {
+        let serial = Serial::new("0").map_err(|_| NodeError::new(Code::NodeState))?;
+        Ok(Prefix::new(&self.paths().pack(&PackId { product: product.clone(), serial }), 8 * PRODUCT_BYTES as u8))
     }
 
     /// Reads all pack leaves of the product, one page at a time. They are adjacent in the state tree.
@@ -80,8 +99,7 @@ impl LedgerIndex<'_> {
         visit: &mut dyn FnMut(&Path, &leaf::Pack) -> Result,
     ) -> Result {
         let wanted: HashSet<_> = lots.iter().map(|lot| self.paths().lot_ref(product, lot)).collect();
-        let serial = Serial::new("0").map_err(|_| NodeError::new(Code::NodeState))?;
-        let prefix = Prefix::new(&self.paths().pack(&PackId { product: product.clone(), serial }), PRODUCT_BITS);
+        let prefix = self.product_prefix(product)?;
         let mut last = None;
         loop {
             let mut page = self.view().leaves_from(&last.unwrap_or(*prefix.first()), PAGE_SIZE)?;
@@ -130,7 +148,15 @@ fn decode_pack(value: &[u8]) -> Result<Option<leaf::Pack>> {
     Ok(if let Leaf::Pack(pack) = super::as_ordinary(leaf) { Some(pack) } else { None })
 }
 
-/// The number of leading bits that the paths of all packs of a product share.
-const PRODUCT_BITS: u8 = 32;
+/// For each event that gave packs a lot, the first [`HINT_BYTES`] in which their paths differ. The rows are hints, which
+/// readers check against the leaves.
+const LOT_PACKS: Table<(ProductCode, Lot, LeafIndex), Vec<u8>> = Table::new("lot-pack");
+
+/// The number of leading bytes that the paths of all packs of a product share.
+const PRODUCT_BYTES: usize = 4;
+const HINT_BYTES: usize = 8;
+
+/// Maximum number of packs that are read by their hints. A reader holds all of their leaves in memory.
+const MAX_NOTED_PACKS: u64 = 100_000;
 
 const PAGE_SIZE: usize = 1_000;

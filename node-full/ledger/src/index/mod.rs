@@ -5,7 +5,6 @@
 
 mod contracts;
 mod leaflets;
-mod lot_cache;
 mod lot_packs;
 pub mod project;
 mod read;

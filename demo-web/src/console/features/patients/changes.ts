@@ -46,17 +46,17 @@ export async function mergePatients(duplicate: Patient, kept: Patient): Promise<
 /** Undoes the merge of a duplicate. */
 export const unmergePatient = (id: string): Promise<Response> => operate(id, "unmerge");
 
-/** Erases a patient with all records. */
-export const erasePatient = (id: string): Promise<Response> => operate(id, "erase");
+/** Erases a patient with all records. The node replaces the key of the other records afterwards. */
+export const erasePatient = (id: string): Promise<Response> => operate(id, "erase", { prefer: "respond-async" });
 
 /** Creates an invitation. */
 export const invitePatient = async (id: string): Promise<Invitation> =>
   (await (await operate(id, "invite")).json()) as Invitation;
 
-const operate = (id: string, operation: string): Promise<Response> =>
-  post(`/fhir/Patient/${encodeURIComponent(id)}/$${operation}`, {});
+const operate = (id: string, operation: string, headers: Record<string, string> = {}): Promise<Response> =>
+  post(`/fhir/Patient/${encodeURIComponent(id)}/$${operation}`, {}, headers);
 
-const post = (path: string, body: object): Promise<Response> =>
-  request(path, { method: "POST", headers: JSON_HEADERS, body: JSON.stringify(body) });
+const post = (path: string, body: object, headers: Record<string, string> = {}): Promise<Response> =>
+  request(path, { method: "POST", headers: { ...JSON_HEADERS, ...headers }, body: JSON.stringify(body) });
 
 const JSON_HEADERS = { "content-type": "application/json" };

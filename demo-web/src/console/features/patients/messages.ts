@@ -152,7 +152,7 @@ export const MESSAGES = defineMessages({
   ],
   eraseConfirm: ["To confirm, type “{name}”", "请输入“{name}”以确认"],
   eraseMismatch: ["The text does not match", "输入的内容不一致"],
-  erased: ["Patient erased", "档案已删除"],
+  erased: ["Patient erased. The node is now destroying the old key.", "档案已删除，节点正在销毁旧密钥。"],
 
   accessLog: ["Access log", "访问记录"],
   user: ["User", "操作人"],

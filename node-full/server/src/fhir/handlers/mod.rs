@@ -164,9 +164,14 @@ pub(crate) async fn disclose(
 pub(crate) async fn erase(
     State(app): State<SharedState>,
     Path(id): Path<String>,
+    preferences: ClientPreferences,
     context: RequestContext,
 ) -> HandlerResult {
     let (actor, id) = (request_actor(&app, &context)?, id.parse::<ResourceId>()?);
+    if preferences.is_async() {
+        block_in_place(|| erasure::begin(&app.node, &app.records, actor, id))?;
+        return Ok(StatusCode::ACCEPTED.into_response());
+    }
     block_in_place(|| erasure::erase(&app.node, &app.records, actor, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }

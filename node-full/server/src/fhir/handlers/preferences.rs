@@ -47,6 +47,11 @@ impl ClientPreferences {
         self.prefers("return=representation") || (self.accept.contains("fhir") && !self.prefer.contains("return="))
     }
 
+    /// Returns true if the client does not want to wait for long work.
+    pub(super) fn is_async(&self) -> bool {
+        self.prefers("respond-async")
+    }
+
     /// Returns true if the client asks for plain JSON, as MedProof's own clients do.
     pub(super) fn is_plain(&self) -> bool {
         self.accept == JSON

@@ -28,6 +28,7 @@ const CHECKS: &[(&str, Check)] = &[
     ("clock", checks::chain_time),
     ("disk", checks::disk),
     ("backup", checks::backup),
+    ("erasure", checks::erasure),
     ("certificate", checks::certificate),
     ("anchor", checks::anchor_in_use),
     ("anchor", checks::anchor_of_pages),
