@@ -88,7 +88,7 @@ fn main() -> ExitCode {
         join::measure(&scale, &mut results);
     }
     if arguments.includes(BenchPart::Hospital) {
-        hospital::measure(&scale, &mut results);
+        hospital::measure(&scale, arguments.data.as_deref(), &mut results);
     }
     if arguments.includes(BenchPart::Soak) {
         hospital::soak::measure(scale.load, &mut results);

@@ -31,10 +31,13 @@ pub(crate) struct BenchArgs {
     /// Number of dispensings in the longer history of the `hospital` part.
     #[arg(long)]
     dispensings: Option<u64>,
+    /// Rules version of new chains.
+    #[arg(long)]
+    rules_version: Option<u32>,
     /// Number of rows in the longer list to import.
     #[arg(long)]
     imported: Option<u64>,
-    /// Store the filled data folder here, and reuse it if it exists.
+    /// Store the filled data folder or the hospital's histories here, and reuse them if they exist.
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
     /// Run only this part.
@@ -116,6 +119,8 @@ pub(crate) struct WorkloadSize {
     pub(crate) imported: u64,
     /// Number of timed runs of a slow step, such as an import or a restart.
     pub(crate) slow_runs: usize,
+    /// The rules version, unless it is the newest.
+    pub(crate) rules_version: Option<u32>,
 }
 
 impl WorkloadSize {
@@ -134,6 +139,7 @@ impl WorkloadSize {
         scale.captured = arguments.captured.unwrap_or(scale.captured);
         scale.patients = arguments.patients.unwrap_or(scale.patients);
         scale.dispensings = arguments.dispensings.unwrap_or(scale.dispensings);
+        scale.rules_version = arguments.rules_version;
         scale.imported = arguments.imported.unwrap_or(scale.imported);
         scale.connections = arguments.connections.unwrap_or(scale.connections);
         scale.load = arguments.seconds.map_or(scale.load, Duration::from_secs_f64);
@@ -168,6 +174,7 @@ impl WorkloadSize {
             round_len: 500,
             imported: 100_000,
             slow_runs: 3,
+            rules_version: None,
         }
     }
 
@@ -189,6 +196,7 @@ impl WorkloadSize {
             round_len: 100,
             imported: 200,
             slow_runs: 1,
+            rules_version: None,
         }
     }
 }

@@ -27,6 +27,7 @@ pub(crate) struct BenchData {
     pub(crate) packs: u64,
     packs_per_product: u64,
     packs_per_lot: u64,
+    rules_version: Option<u32>,
 }
 
 impl BenchData {
@@ -43,6 +44,7 @@ impl BenchData {
             packs: packs_per_product * scale.products,
             packs_per_product,
             packs_per_lot: packs_per_product.min(scale.packs_per_event),
+            rules_version: scale.rules_version,
         }
     }
 
@@ -51,6 +53,7 @@ impl BenchData {
         let folder = DataFolder::new(folder);
         folder.create().unwrap();
         let mut file = GenesisFile::new("bench", jiff::Timestamp::now());
+        file.rules_version = self.rules_version.unwrap_or(file.rules_version);
         for key in &self.keys {
             file.members.push(MemberEntry::new(key, &Role::ALL, &format!("Member {}", key.member.0)));
             let path = keyring::member_file(&folder.keys(), key.member, key.number);

@@ -20,10 +20,10 @@ pub(super) fn measure(folder: &DataFolder, dispensings: u64, results: &mut Bench
     for (name, bytes) in [
         ("keys and values for each dispensing", tables.iter().map(|it| it.data_bytes).sum()),
         ("used pages for each dispensing", tables.iter().map(|it| it.page_bytes).sum()),
-        ("disk for each dispensing", file_bytes),
     ] {
         results.add(name, (each(bytes) / 1e3, "KB"), PerformanceTarget::None, None);
     }
+    results.add("disk for each dispensing", (each(file_bytes) / 1e3, "KB"), PerformanceTarget::AtMost(3.5), None);
 }
 
 const MIN_SHOWN_BYTES: f64 = 5.0;

@@ -1,6 +1,8 @@
 //! Measures a hospital's daily work at two sizes of its history, the second ten times the first.
 
 mod disk;
+mod history;
+mod month_end;
 pub(crate) mod soak;
 mod throughput;
 mod workload;
@@ -8,14 +10,17 @@ mod workload;
 use crate::{
     fill,
     results::{BenchResults, PerformanceTarget, quantile},
-    running::{self, NodeProcess},
+    running::NodeProcess,
     scale::WorkloadSize,
     world::BenchData,
 };
+use history::Histories;
 use medproof_basics::{config::RecordsConfig, folder::DataFolder};
-use serde_json::{Value, json};
+use medproof_records::is_erasure_running;
+use serde_json::json;
 use std::{
     net::SocketAddr,
+    path::Path,
     sync::{
         atomic::{AtomicU64, Ordering},
         mpsc::{self, RecvTimeoutError},
@@ -28,28 +33,29 @@ use workload::Hospital;
 /// A data folder and the hospital that works on it.
 struct Site<'a> {
     folder: DataFolder,
-    world: BenchData,
+    world: &'a BenchData,
     hospital: Hospital,
     scale: &'a WorkloadSize,
 }
 
-pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
-    let dir = tempfile::tempdir().unwrap();
+/// Runs the benchmark. The histories are kept in `data`, and those that are there already are not built again.
+pub(crate) fn measure(scale: &WorkloadSize, data: Option<&Path>, results: &mut BenchResults) {
+    let temporary = tempfile::tempdir().unwrap();
     let world = BenchData::new(scale, 1);
-    let folder = world.create_folder(&dir.path().join("data"));
-    let site = Site { hospital: Hospital::new(1, running::staff_token(&folder, 1)), folder, world, scale };
+    let mut histories = Histories::new(data.unwrap_or(temporary.path()), &world, scale);
     let tenth = scale.dispensings / 10;
-    let [short, long] = [(0, tenth), (tenth, scale.dispensings)].map(|(from, to)| {
-        results.set_prefix(format!("at {to}: "));
-        site.add_history(from, to, results);
-        site.measure(results)
-    });
+    let site = histories.site(tenth, results);
+    let short = site.measure(results);
+    throughput::measure_check(&site, site.start(15), results);
+    site.measure_recall(results);
+    month_end::measure(&histories.site(4 * tenth, results), results);
+    let long = histories.site(scale.dispensings, results).measure(results);
     results.set_prefix("at ten times the history: ".into());
     for ((name, short), (_, long)) in short.into_iter().zip(long) {
-        results.add(name, (long / short, "×"), PerformanceTarget::AtMost(1.5), None);
+        let aim = if name == ERASURE { 2.0 } else { 1.5 };
+        results.add(name, (long / short, "×"), PerformanceTarget::AtMost(aim), None);
     }
     results.set_prefix(String::new());
-    throughput::measure_check(&site, site.start(15), results);
 }
 
 impl Site<'_> {
@@ -58,7 +64,7 @@ impl Site<'_> {
         let mut config = fill::config();
         config.records = RecordsConfig { window_minutes, keep_days: 0 };
         config.save(&self.folder).unwrap();
-        NodeProcess::spawn(self.folder.path(), &self.world)
+        NodeProcess::spawn(self.folder.path(), self.world)
     }
 
     /// Runs rounds until the history has `to` dispensings, and all their commitments are on the ledger.
@@ -89,7 +95,6 @@ impl Site<'_> {
         results.add("dispensings with all the other work", rate, PerformanceTarget::None, Some(timing));
         results.add("peak memory meanwhile", (node.peak_mib(), "MiB"), PerformanceTarget::AtMost(512.0), None);
         node.stop();
-        disk::measure(&self.folder, to, results);
     }
 
     /// Waits until the node has worked off its commitments and projections.
@@ -116,8 +121,10 @@ impl Site<'_> {
             ("patient search by name", median_ms(runs, || counter.find_by_name())),
             ("dashboard", median_ms(runs, || counter.dashboard())),
             ("progress of a small recall", median_ms(runs, || counter.recall_progress())),
+            ("first page of sales", median_ms(runs.min(10), || counter.sales())),
         ];
-        let waits = self.erasure(&node, results);
+        let (erasure, waits) = self.erasures(&node, results);
+        times.push((ERASURE, erasure));
         times.push(("a search during an erasure, p99", quantile(&waits, 0.99)));
         times.push(("the slowest search during an erasure", quantile(&waits, 1.0)));
         times.iter().for_each(|(name, ms)| results.add(name, (*ms, "ms"), PerformanceTarget::None, None));
@@ -140,23 +147,46 @@ impl Site<'_> {
         (node, quantile(&sorted(times), 0.5))
     }
 
-    /// Erases a patient. Returns the sorted times of the searches meanwhile, each of which writes to an access log.
-    fn erasure(&self, node: &NodeProcess, results: &mut BenchResults) -> Vec<f64> {
-        let [mut eraser, mut counter] = [(); 2].map(|()| self.hospital.connect(node.address));
-        let (number, patient) = eraser.admit();
-        let code = eraser.register(1).remove(0);
-        eraser.post("/v1/dispensings", &json!({ "code": code, "patient": patient }));
-        let mut times = Vec::new();
-        let meter = node.meter();
-        thread::scope(|scope| {
-            let erasure = scope.spawn(|| eraser.post(&format!("/fhir/Patient/{patient}/$erase"), &Value::Null));
-            while times.is_empty() || !erasure.is_finished() {
-                times.push(time_ms(|| counter.find_by_number()));
-            }
-        });
-        results.add("a whole erasure", (meter.elapsed().wall_s, "s"), PerformanceTarget::None, None);
-        assert_eq!(counter.get(&format!("/fhir/Patient?identifier={number}"))["total"], 0);
-        sorted(times)
+    /// Erases patients one after another. Returns the median time of the request, and the sorted times of the searches
+    /// until the old key is destroyed. Each search writes to an access log.
+    fn erasures(&self, node: &NodeProcess, results: &mut BenchResults) -> (f64, Vec<f64>) {
+        let mut counter = self.hospital.connect(node.address);
+        let [mut requests, mut renewals, mut searches] = [const { Vec::new() }; 3];
+        for code in counter.register(self.scale.slow_runs as u64) {
+            let (number, patient) = counter.admit();
+            counter.post("/v1/dispensings", &json!({ "code": code, "patient": patient }));
+            requests.push(time_ms(|| counter.erase(&patient)));
+            assert_eq!(counter.get(&format!("/fhir/Patient?identifier={number}"))["total"], 0);
+            renewals.push(time_ms(|| {
+                while searches.is_empty() || is_erasure_running(&self.folder) {
+                    searches.push(time_ms(|| counter.find_by_number()));
+                    thread::sleep(Duration::from_millis(5));
+                }
+            }));
+        }
+        let renewal = (quantile(&sorted(renewals), 0.5) / 1e3, "s");
+        results.add("from an erasure until its old key is destroyed", renewal, PerformanceTarget::None, None);
+        (quantile(&sorted(requests), 0.5), sorted(searches))
+    }
+
+    /// Times a small recall's progress just after a start, when its medicine has many packs of another batch.
+    fn measure_recall(&self, results: &mut BenchResults) {
+        let node = self.start(0);
+        self.hospital.connect(node.address).register_beside_recall(self.scale.dispensings / 4);
+        node.stop();
+        // The first start does the upkeep for the new packs.
+        let node = self.start(0);
+        self.wait_until_idle(&node);
+        node.stop();
+        let node = self.start(0);
+        let mut counter = self.hospital.connect(node.address);
+        let first = time_ms(|| counter.recall_progress());
+        self.wait_until_idle(&node);
+        let later = median_ms(self.scale.submissions, || counter.recall_progress());
+        for (name, ms) in [("recall progress after a start", first), ("the same later", later)] {
+            results.add(name, (ms, "ms"), PerformanceTarget::None, None);
+        }
+        node.stop();
     }
 }
 
@@ -192,4 +222,5 @@ fn sorted(mut times: Vec<f64>) -> Vec<f64> {
     times
 }
 
+const ERASURE: &str = "an erasure's request";
 const DISPENSINGS_PER_RECALL: u64 = 100_000;

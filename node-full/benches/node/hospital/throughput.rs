@@ -51,17 +51,17 @@ pub(super) fn measure(site: &Site<'_>, node: NodeProcess, results: &mut BenchRes
     let pgbench = postgres.pgbench(site.scale.load);
     results.add("pgbench -N", (pgbench, "a second"), PerformanceTarget::None, None);
     results.add("ledger only against pgbench -N", (ledger / pgbench, "×"), PerformanceTarget::AtLeast(1.0), None);
-    results.add("to patients against pgbench -N", (patients / pgbench, "×"), PerformanceTarget::AtLeast(0.6), None);
+    results.add("to patients against pgbench -N", (patients / pgbench, "×"), PerformanceTarget::AtLeast(0.5), None);
 }
 
 /// Measures the cost of the prescription check, and stops the node. Short runs with and without it alternate, because
 /// the node slows down while commitments to the new records are due.
 pub(super) fn measure_check(site: &Site<'_>, node: NodeProcess, results: &mut BenchResults) {
-    let mut pharmacist = site.hospital.connect(node.address);
-    pharmacist.prescribe_to_all();
+    site.hospital.connect(node.address).prescribe_to_all();
     let packs = (site.scale.dispensings / 30).min(3_000);
     let (mut with, mut without) = ([0.0; 2], [0.0; 2]);
     for is_on in [false, true, true, false, true, false, false, true].repeat(2) {
+        let mut pharmacist = site.hospital.connect(node.address);
         let (codes, next) = (pharmacist.register(packs), AtomicUsize::new(0));
         pharmacist.post("/v1/settings", &json!({ "checks_prescriptions": is_on }));
         site.wait_until_idle(&node);

@@ -51,6 +51,24 @@ impl Hospital {
         Counter { hospital: self, client: HttpClient::new(address), rng: SeededRng(self.new_id()) }
     }
 
+    /// Returns the value of the authorization header.
+    pub(crate) fn authorization(&self) -> &str {
+        self.token.trim_start_matches("authorization:").trim()
+    }
+
+    /// Returns the state from which a later run can go on.
+    pub(crate) fn state(&self) -> String {
+        json!([*self.patients.read().unwrap(), self.rounds, self.next_id]).to_string()
+    }
+
+    /// Goes on from a [`Self::state`].
+    pub(crate) fn restore(&self, state: &[u8]) {
+        let (patients, rounds, next_id) = serde_json::from_slice(state).unwrap();
+        *self.patients.write().unwrap() = patients;
+        self.rounds.store(rounds, Ordering::Relaxed);
+        self.next_id.store(next_id, Ordering::Relaxed);
+    }
+
     fn new_id(&self) -> u64 {
         self.next_id.fetch_add(1, Ordering::Relaxed)
     }
@@ -119,6 +137,25 @@ impl Counter<'_> {
     pub(crate) fn register(&mut self, packs: u64) -> Vec<String> {
         let [product, ..] = self.hospital.products(1);
         self.register_lot(&product, &format!("B{}", self.hospital.new_id()), packs)
+    }
+
+    /// Registers other batches of the medicine that [`Self::open`] has recalled.
+    pub(crate) fn register_beside_recall(&mut self, packs: u64) {
+        let [product, ..] = self.hospital.products(0);
+        for first in (0..packs).step_by(10_000) {
+            self.register_lot(&product, &format!("B{}", self.hospital.new_id()), (packs - first).min(10_000));
+        }
+    }
+
+    /// Erases a patient as the console does, without waiting for the new key.
+    pub(crate) fn erase(&mut self, patient: &str) {
+        let headers = format!("{}prefer: respond-async\r\n", self.hospital.token);
+        self.client.post(&format!("/fhir/Patient/{patient}/$erase"), &headers, b"{}").expect(202);
+    }
+
+    /// Reads the first page of all dispensings, as the console does.
+    pub(crate) fn sales(&mut self) {
+        assert!(self.get("/v1/sales?from=2020-01-01&most=1000")["lines"][0].is_object());
     }
 
     /// Prescribes the medicine of [`Self::register`] to every patient.
@@ -230,11 +267,15 @@ impl Counter<'_> {
     }
 }
 
+/// Makes up a medicine, with one of a few dozen makers.
 fn medicine(product: &str) -> Value {
+    let mut rng = SeededRng(product.parse().unwrap());
+    let syllable = |_| ["ba", "ce", "di", "fo", "lu", "ma", "ne", "pi", "ro", "tu", "va", "ze"][rng.below(12) as usize];
+    let name_en: String = (0..4).map(syllable).collect();
     json!({
-        "name_zh": format!("药品{product}"),
-        "name_en": format!("Medicine {product}"),
-        "holder": "Member 1",
+        "name_zh": format!("{}片", characters(&mut rng, 4)),
+        "name_en": format!("{name_en}xol tablets"),
+        "holder": format!("{}制药有限公司", characters(&mut SeededRng(rng.below(40)), 2)),
         "form": "tablet",
         "strength": "500 mg",
         "pack_size": "24",
@@ -245,7 +286,11 @@ fn medicine(product: &str) -> Value {
 fn name(number: u64) -> String {
     let mut rng = SeededRng(number);
     let family = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何高林罗".chars().nth(rng.below(20) as usize);
-    family.into_iter().chain((0..2).filter_map(|_| char::from_u32(0x4e00 + 37 * rng.below(200) as u32))).collect()
+    family.into_iter().chain(characters(&mut rng, 2).chars()).collect()
+}
+
+fn characters(rng: &mut SeededRng, count: usize) -> String {
+    (0..count).filter_map(|_| char::from_u32(0x4e00 + 37 * rng.below(200) as u32)).collect()
 }
 
 const DASHBOARD: [&str; 9] = [
