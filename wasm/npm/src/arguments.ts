@@ -1,3 +1,4 @@
+import { decodeBase64 } from "./base64.js";
 import { VerifyError, problem } from "./error.js";
 import type { Policy } from "./records.js";
 
@@ -22,7 +23,7 @@ export function anchor(value: unknown): Uint8Array {
   if (typeof value !== "string") return bytes(value);
   try {
     const base64 = value.replace(/-/g, "+").replace(/_/g, "/").replace(/\s/g, "");
-    return Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+    return decodeBase64(base64);
   } catch {
     throw new VerifyError(problem("argument.base64"));
   }

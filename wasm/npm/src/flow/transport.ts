@@ -14,6 +14,7 @@ export class Transport {
   readonly #fetch: typeof fetch;
   readonly #reportsOffline: boolean;
   readonly #apiKeys: Map<string, string>;
+  #redirect: RequestRedirect | undefined;
 
   constructor(request: typeof fetch, timeoutMs: number, reportsOffline: boolean, apiKeys: Map<string, string>) {
     this.#reportsOffline = reportsOffline;
@@ -37,9 +38,10 @@ export class Transport {
           headers: { ...headers, "content-type": "application/json" },
         }
       : { headers: { ...headers, accept: `*/*, ${REFUSAL}` } };
+    this.#redirect ??= redirectMode(url);
     try {
       const response = await abortable(
-        this.#fetch(new URL(url), { ...init, ...PRIVATE, redirect: redirectMode(url), signal }),
+        this.#fetch(new URL(url), { ...init, ...PRIVATE, redirect: this.#redirect, signal }),
         signal,
       );
       if (isRedirect(response)) {
