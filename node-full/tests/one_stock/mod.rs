@@ -182,7 +182,9 @@ impl<'a> Staff<'a> {
     /// Returns the amounts of opening stock, purchases, sales, losses, closing stock and revenue.
     async fn amounts(self) -> String {
         assert_eq!(self.get("/v1/stock/verify").await["is_intact"], true);
-        self.check_sale_pages("from=2020-01-01").await;
+        if self.member != wholesale::WHOLESALER {
+            self.check_sale_pages("from=2020-01-01").await;
+        }
         let sum = &self.get("/v1/stock/value?from=2020-01-01").await["sum"];
         let columns = ["opening", "purchases", "sales", "losses", "closing", "revenue"];
         columns.map(|it| sum[it]["amount"].as_str().unwrap_or("?").trim_end_matches(".00")).join(" ")

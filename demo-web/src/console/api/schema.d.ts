@@ -21556,6 +21556,8 @@ export interface operations {
                 sheet?: string;
                 /** @description Lines of FIELD=COLUMN. Fields: code, split, kind, reversal, quantity, result, uploaded, error-code and ignore. */
                 columns?: string;
+                /** @description Whether to send lines of JSON while the work runs: each `{"percent":N}`, and last the result. */
+                progress?: string;
             };
             header?: never;
             path?: never;

@@ -215,7 +215,11 @@ fn replay(
     let mut stocks = BTreeMap::<StockKey, Arc<SoldStock>>::new();
     let mut of_moment = BTreeSet::<Place>::new();
     history.replay(&mut |_, _, posting| {
-        let Posting::Sale(movement, _, cost) = posting else { return Ok(()) };
+        let (movement, cost) = match posting {
+            Posting::Sale(movement, _, cost) => (movement, cost),
+            Posting::VoidSale(movement) => (movement, None),
+            _ => return Ok(()),
+        };
         let CardRow { time, position, key, .. } = &movement.row;
         let place = Place::of(medicine, &movement.row);
         // An event has a row for each location, but the packs of a batch are read together.

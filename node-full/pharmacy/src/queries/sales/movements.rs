@@ -120,6 +120,8 @@ pub(super) enum Posting<'a> {
     Return(i64, Amount),
     /// A dispensing or a reversal, with the average cost.
     Sale(&'a Movement, Amount, Option<UnitValue>),
+    /// A dispensing or a reversal that has no units under a corrected pack size. It keeps its line in the list.
+    VoidSale(&'a Movement),
     /// A sale to a member or its reversal, with the price of one base unit.
     Shipment(i64, Amount, Option<UnitValue>),
     Loss(i64, Amount),
@@ -330,7 +332,11 @@ impl<'a> MedicineHistory<'a> {
         post(Posting::Loss(-written_off, batch.account.change(-written_off)))?;
         post(Posting::Return(-returned, batch.account.change(-returned)))?;
         if dispensed == 0 {
-            return Ok(());
+            return if self.books.book.sale_lines(&movement.row)? > 0 {
+                post(Posting::VoidSale(movement))
+            } else {
+                Ok(())
+            };
         }
         batch.sell(self.books, movement)?.into_iter().try_for_each(post)
     }

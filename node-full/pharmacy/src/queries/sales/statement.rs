@@ -142,6 +142,7 @@ fn figures(
                 let price = books.price(prices, handovers::sold_at(books, movement)?, movement.size.contents)?;
                 sell(movement.flows.dispensed, amount, price);
             }
+            Posting::VoidSale(_) => {}
         }
         Ok(())
     })?;
