@@ -53,6 +53,12 @@ async fn receive(node: &TestNode, name: &str) -> String {
     code
 }
 
+async fn receive_packs(node: &TestNode, lot: &str, serials: Range<u32>) {
+    let medicine = json!({ "name_en": "Amoxicillin", "pack_size": "24" });
+    let line = |serial| json!({ "code": pack(AMOXICILLIN, lot, &format!("{lot}{serial}")), "medicine": medicine });
+    post(node, ME, "/v1/goods-in", json!({ "lines": Vec::from_iter(serials.map(line)), "confirmed": true })).await;
+}
+
 /// Adds work that leaves nothing open: each order is delivered, each pack used up, and each hold and alert ended.
 async fn add_closed_history(node: &TestNode, rounds: Range<u32>) {
     for round in rounds {
@@ -78,6 +84,7 @@ async fn add_closed_history(node: &TestNode, rounds: Range<u32>) {
 /// Counts the rows that each list reads, once the projections have caught up.
 async fn rows_read(node: &mut TestNode, member: MemberId, lists: &[&'static str]) -> BTreeMap<&'static str, u64> {
     node.stop_consensus().await;
+    catch_up(&node.node, &LotPacks).unwrap();
     let mut counts = BTreeMap::new();
     for &list in lists {
         let token =
@@ -122,15 +129,12 @@ async fn ten_times_the_finished_trades_read_no_more_rows() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_is_read_without_the_other_packs_of_its_medicine() {
     let mut node = TestNode::new(&unlimited()).await;
-    let receive = async |lot: &str, serials: Range<u32>| {
-        let line =
-            |it| json!({ "code": pack(AMOXICILLIN, lot, &format!("S{it}")), "medicine": { "name_en": "Amoxicillin" } });
-        post(&node, ME, "/v1/goods-in", json!({ "lines": Vec::from_iter(serials.map(line)) })).await;
-    };
+    let receive = async |lot, serials| receive_packs(&node, lot, serials).await;
     for (lot, serials) in [("A", 0..3), ("B", 3..300), ("C", 300..302)] {
         receive(lot, serials).await;
     }
-    post(&node, ME, "/v1/packs/correct-batch", json!({ "code": pack(AMOXICILLIN, "A", "S0"), "lot": "C" })).await;
+    let correction = json!({ "code": format!("(01){AMOXICILLIN}(21)A0"), "lot": "C" });
+    post(&node, ME, "/v1/packs/correct-batch", correction).await;
     catch_up(&node.node, &LotPacks).unwrap();
     receive("A", 302..303).await;
     node.stop_consensus().await;
@@ -174,18 +178,13 @@ async fn ten_times_the_closed_history_reads_no_more_rows() {
 async fn the_progress_of_a_small_recall_reads_no_packs_of_other_batches() {
     let mut node = TestNode::new(&unlimited()).await;
     let progress: &str = format!("/v1/recalls/progress?product={AMOXICILLIN}&lot=SMALL").leak();
-    let receive = async |node: &TestNode, lot: &str, serials: Range<u32>| {
-        let medicine = json!({ "name_en": "Amoxicillin", "pack_size": "24" });
-        let line = |serial| json!({ "code": pack(AMOXICILLIN, lot, &format!("{lot}{serial}")), "medicine": medicine });
-        post(node, ME, "/v1/goods-in", json!({ "lines": Vec::from_iter(serials.map(line)), "confirmed": true })).await;
-    };
-    receive(&node, "SMALL", 0..2).await;
-    receive(&node, "LARGE", 0..20).await;
+    receive_packs(&node, "SMALL", 0..2).await;
+    receive_packs(&node, "LARGE", 0..20).await;
     let short = rows_read(&mut node, ME, &[progress]).await;
-    receive(&node, "LARGE", 20..200).await;
+    receive_packs(&node, "LARGE", 20..200).await;
     assert_no_growth(&short, &rows_read(&mut node, ME, &[progress]).await);
 
-    receive(&node, "SMALL", 2..3).await;
+    receive_packs(&node, "SMALL", 2..3).await;
     assert_eq!(get(&node, ME, progress).await["holders"][0]["packs"]["on_hand"], 3);
 }
 

@@ -345,7 +345,7 @@ async fn an_erasure_that_does_not_wait_is_a_warning_until_the_old_key_is_gone() 
     let records = &ward.server.app.records;
     let admin = ward.server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
     let warns =
-        async || ward.server.call("GET", "/v1/status", Some(&admin), "").await.text().contains("node.erasure-running");
+        async || ward.server.call("GET", "/v1/node", Some(&admin), "").await.text().contains("node.erasure-running");
     assert!(!warns().await);
     // The second erasure begins while the first one's pass is running.
     for id in &patients[..2] {
