@@ -23,6 +23,9 @@ pub(crate) enum SalesCommand {
     List {
         #[command(flatten)]
         period: PeriodArgs,
+        /// Show only this medicine, given by its code.
+        #[arg(long)]
+        product: Option<String>,
         #[command(flatten)]
         page: PageArgs,
     },
@@ -53,8 +56,10 @@ impl SalesCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (node, output) = (NodeClient::new(context)?, &context.output);
         match self {
-            Self::List { period, page } => {
-                let view = page.get(&node, "/v1/sales", &period.query())?;
+            Self::List { period, product, page } => {
+                let mut query = period.query();
+                query.extend(product.as_deref().map(|product| ("product", product)));
+                let view = page.get(&node, "/v1/sales", &query)?;
                 let SaleList { total, lines, .. } = typed(&view)?;
                 let mut lines = table(output, "columns.sales", lines.into_iter().map(|line| sale_cells(output, line)));
                 lines.extend(page.rest(output, total));

@@ -63,6 +63,8 @@ test("a receipt keeps its costs, and the month-end report shows a missing price 
     .nth(1)
     .waitFor();
   await checkScreen(page, "sales");
+  await choose(page, "Medicine", "Saline", "Saline");
+  await page.getByText("Nothing was dispensed in this period").waitFor();
   const [headings, first] = (await downloaded(page, "Export as CSV")).split(/\r?\n/);
   await page.getByRole("tab", { name: "Compare trace codes" }).click();
   const buffer = Buffer.from([headings, first, first].join("\n"));

@@ -1,11 +1,12 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
-import { Button, Flex } from "antd";
+import { Button, Flex, Form } from "antd";
 import { type ReactNode, useState } from "react";
 import { api, body, type Schema } from "../../api/client.js";
 import { downloadFile } from "../../api/files.js";
 import { type Column, DataTable } from "../../components/data_table.js";
 import { Code } from "../../components/display.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { MedicineSelect } from "../../components/fields.js";
 import { MONEY } from "../../components/price_field.js";
 import { COMMON } from "../../i18n/common.js";
 import { formatNumber, formatTime } from "../../i18n/format.js";
@@ -17,14 +18,14 @@ import { MESSAGES } from "./messages.js";
 
 type Sale = Schema<"SaleLine"> & { key: number };
 
+const BLOCK_SIZE = 1000;
+const PRODUCT_ID = "sales-product";
+
 /** A period's dispensings and returns with their trace codes, and their export. */
 export function Dispensings(): ReactNode {
-  const [t, common, money] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(MONEY)];
+  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const period = usePeriod();
-  const query = useQuery({
-    queryKey: ["sales", period, useLanguage()],
-    queryFn: () => body(api.GET("/v1/sales", { params: { query: { ...period, most: "1000" } } })),
-  });
+  const [product, setProduct] = useState<string>();
   const [megabytes, setMegabytes] = useState(0);
   const save = useMutation({
     mutationFn: (format: string) =>
@@ -37,7 +38,6 @@ export function Dispensings(): ReactNode {
     onSettled: () => setMegabytes(0),
     meta: { skipReload: true },
   });
-  const { code, remarks } = useTraceColumns();
   return (
     <Flex vertical gap="small">
       <Flex gap="small" align="center" wrap>
@@ -54,32 +54,63 @@ export function Dispensings(): ReactNode {
         <span className="secondary">{megabytes > 0 ? t("exported", { megabytes }) : t("exportHint")}</span>
       </Flex>
       <ErrorAlert error={save.error} />
-      <Loaded query={query}>
-        {({ lines, total, currency }) => (
-          <DataTable<Sale>
-            rows={lines.map((line, key) => ({ ...line, key }))}
-            rowKey={({ key }) => key}
-            empty={t("noDispensings")}
-            toolbar={total > lines.length && t("newestShown", { count: lines.length, total: formatNumber(total) })}
-            tableProps={{ size: "small" }}
-            columns={[
-              { title: common("time"), width: 150, value: (line) => formatTime(line.time_ms) },
-              { title: t("kind"), value: ({ kind }) => t(kind) },
-              { title: common("medicine"), value: ({ name }) => name },
-              batchColumn(common),
-              code,
-              quantityColumn(common("quantity"), (line: Sale) => line.quantity),
-              {
-                title: `${money("amount")} (${currency})`,
-                align: "right",
-                render: ({ amount }) => amount ?? money("missing"),
-              },
-              remarks,
-            ]}
-          />
-        )}
-      </Loaded>
+      <Form layout="inline">
+        <Form.Item label={common("medicine")} htmlFor={PRODUCT_ID} wrapperCol={{ style: { width: 320 } }}>
+          <MedicineSelect id={PRODUCT_ID} allowClear onChange={setProduct} {...(product && { value: product })} />
+        </Form.Item>
+      </Form>
+      <SaleTable key={JSON.stringify([period, product])} selection={{ ...period, ...(product && { product }) }} />
     </Flex>
+  );
+}
+
+/** The selected lines, in blocks from the newest on. */
+function SaleTable({ selection }: { selection: { from: string; to: string; product?: string } }): ReactNode {
+  const [t, common, money] = [useMessages(MESSAGES), useMessages(COMMON), useMessages(MONEY)];
+  const [offset, setOffset] = useState(0);
+  const block = { ...selection, offset: String(offset), most: String(BLOCK_SIZE) };
+  const query = useQuery({
+    queryKey: ["sales", block, useLanguage()],
+    queryFn: () => body(api.GET("/v1/sales", { params: { query: block } })),
+  });
+  const { code, remarks } = useTraceColumns();
+  const blocks = (last: number, total: number): ReactNode => (
+    <>
+      {t("block", { first: formatNumber(offset + 1), last: formatNumber(last), total: formatNumber(total) })}
+      <Button disabled={offset === 0} onClick={() => setOffset(offset - BLOCK_SIZE)}>
+        {t("newer")}
+      </Button>
+      <Button disabled={last >= total} onClick={() => setOffset(offset + BLOCK_SIZE)}>
+        {t("older")}
+      </Button>
+    </>
+  );
+  return (
+    <Loaded query={query}>
+      {({ lines, total, currency }) => (
+        <DataTable<Sale>
+          rows={lines.map((line, key) => ({ ...line, key }))}
+          rowKey={({ key }) => key}
+          empty={t("noDispensings")}
+          toolbar={total > lines.length && blocks(offset + lines.length, total)}
+          tableProps={{ size: "small" }}
+          columns={[
+            { title: common("time"), width: 150, value: (line) => formatTime(line.time_ms) },
+            { title: t("kind"), value: ({ kind }) => t(kind) },
+            { title: common("medicine"), value: ({ name }) => name },
+            batchColumn(common),
+            code,
+            quantityColumn(common("quantity"), (line: Sale) => line.quantity),
+            {
+              title: `${money("amount")} (${currency})`,
+              align: "right",
+              render: ({ amount }) => amount ?? money("missing"),
+            },
+            remarks,
+          ]}
+        />
+      )}
+    </Loaded>
   );
 }
 

@@ -61,10 +61,12 @@ export const MESSAGES = defineMessages({
 
   dispensings: ["Dispensings", "发药明细"],
   noDispensings: ["Nothing was dispensed in this period", "所选期间没有发药记录"],
-  newestShown: [
-    "The newest {count} of {total} are shown. The export has all.",
-    "共 {total} 条，仅显示最近 {count} 条；导出文件包含全部记录。",
+  block: [
+    "{first} to {last} of {total}. The filter searches only these.",
+    "第 {first} 至 {last} 条，共 {total} 条；筛选仅限这些记录。",
   ],
+  newer: ["Newer", "较新"],
+  older: ["Older", "更早"],
   exportHint: [
     "The file has the trace codes and no patients. Nothing is sent to the insurer.",
     "导出文件含追溯码，不含患者信息；不会向医保平台发送任何数据。",
