@@ -330,6 +330,8 @@ async fn erasure_removes_the_patient_and_the_old_key() {
     assert_eq!((sealed.status.as_u16(), sealed.code().as_str()), (503, "record.sealed"));
     assert_eq!(ward.post("/fhir/Patient", &patient("New", "9")).await.code(), "record.sealed");
     assert_eq!(ward.server.call("GET", "/health/ready", None, "").await.status, StatusCode::OK, "packs go on");
+    let admin = ward.server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
+    assert!(ward.server.call("GET", "/v1/node", Some(&admin), "").await.text().contains("record.sealed"));
     fs::rename(keys.join("away"), keys.join("records-2.key")).expect("moved");
     let ward = WardFixture::from_node(ward.server.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);

@@ -8,6 +8,7 @@ use tokio::sync::watch;
 #[derive(Default)]
 pub struct BackupHealth {
     warnings: Mutex<Vec<NodeError>>,
+    oldest_records_epoch: Mutex<Option<u32>>,
     probe: OnceLock<Probe>,
     key_restorer: OnceLock<Probe>,
     confirmation: OnceLock<Confirmation>,
@@ -36,6 +37,16 @@ impl BackupHealth {
     /// Replaces the warnings.
     pub fn set_warnings(&self, warnings: Vec<NodeError>) {
         *self.warnings.lock().unwrap_or_else(PoisonError::into_inner) = warnings;
+    }
+
+    /// Returns the oldest epoch of patient records' keys that a full backup needs, once that is known.
+    pub fn oldest_records_epoch(&self) -> Option<u32> {
+        *self.oldest_records_epoch.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Sets the value of [`Self::oldest_records_epoch`].
+    pub fn set_oldest_records_epoch(&self, epoch: Option<u32>) {
+        *self.oldest_records_epoch.lock().unwrap_or_else(PoisonError::into_inner) = epoch;
     }
 
     /// Returns true while a synchronous backup is out of reach. Writes and signatures block until it is back.

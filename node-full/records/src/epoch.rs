@@ -12,7 +12,7 @@ use medproof_basics::{
     keyring,
 };
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fs,
     io::Write,
     os::unix::fs::PermissionsExt,
@@ -123,8 +123,13 @@ pub fn destroy(path: &Path) -> Result {
 
 /// Returns true if the folder still has the key of an older epoch, which an erasure has yet to destroy.
 pub fn is_erasure_running(folder: &DataFolder) -> bool {
+    key_epochs(folder).len() > 1
+}
+
+/// Lists the epochs whose key files are in the folder.
+pub fn key_epochs(folder: &DataFolder) -> BTreeSet<u32> {
     let names = fs::read_dir(folder.keys()).into_iter().flatten().flatten().map(|entry| entry.file_name());
-    names.filter_map(|name| epoch_in_file_name(name.to_str()?)).count() > 1
+    names.filter_map(|name| epoch_in_file_name(name.to_str()?)).collect()
 }
 
 /// Returns the epoch of a key file with this name, or `None` if it is not a key of patient records.

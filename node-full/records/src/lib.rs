@@ -75,7 +75,7 @@ pub use dispensing::DispensingKey;
 pub use dispensing_link::DispensingLink;
 pub use dispensing_notes::{BED_EXTENSION, DispensingNotes, WARD_EXTENSION};
 pub use due::PendingCommitment;
-pub use epoch::{destroy as destroy_key_file, epoch_in_file_name, is_erasure_running};
+pub use epoch::{destroy as destroy_key_file, epoch_in_file_name, is_erasure_running, key_epochs};
 pub use given::{GivenBatch, RecordsByPatient, code_key, coding_key};
 pub use id::ResourceId;
 pub use invitation::Invitation;

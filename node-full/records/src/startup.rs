@@ -11,7 +11,7 @@ use crate::{
 use medproof_basics::{
     code::Code,
     config,
-    db::{Database, Transaction},
+    db::{Database, Readable, Transaction},
     error::{NodeError, Result},
     folder::DataFolder,
     rows::RowStore,
@@ -54,6 +54,13 @@ impl PatientRecordStore {
         let records = Self::unloaded(folder, rows, config::RecordsConfig::default());
         records.keys.read_files()?;
         records.db.inspect(|tx| records.unchecked(tx).decrypt_all())
+    }
+
+    /// Fails if the key file of the first resource in `rows` is missing. Decrypts nothing.
+    pub fn require_key(folder: &DataFolder, rows: &impl Readable) -> Result {
+        let Some((_, (epoch, _))) = METADATA.all(rows).first()? else { return Ok(()) };
+        let path = EpochSecrets::new(folder).file(epoch);
+        if path.exists() { Ok(()) } else { Err(NodeError::new(Code::RecordSealed).with("path", path.display())) }
     }
 
     /// Creates the first key file if there are no records yet, so that a copy of the keys also opens future records.

@@ -13,7 +13,10 @@ fn an_erasure_replaces_the_kit_the_backups_and_the_standbys_key() {
     copy(&hospital.path("safe/kit"), &hospital.path("old-kit"));
     let old = ["backup/index", "backup/changes"].map(|folder| files(&hospital.path(folder))).concat();
     erase_a_patient(&hospital.node);
-    wait_until("the old backup is deleted", || old.iter().all(|file| !file.exists()));
+    let warns =
+        || String::from_utf8_lossy(&hospital.node.call("status --json").stdout).contains("node.erasure-running");
+    wait_until("the warning ends", || !warns());
+    assert!(old.iter().all(|file| !file.exists()));
     wait_until("the standby destroys its key", || !standby.data.join("replica/keys/records-1.key").exists());
 
     let rehearsal = hospital.node.call("backup verify --kit old-kit --code-file code");

@@ -60,7 +60,7 @@ impl BackupService {
         };
         self.watch_standby(repository, epoch)?;
         if maintenance.newest.as_ref().is_none_or(|(_, listed)| listed.elapsed() > LIST_INTERVAL) {
-            maintenance.newest = repository.full_backups()?.into_iter().next().map(|full| (full, Instant::now()));
+            maintenance.newest = self.list_full(repository)?.into_iter().next().map(|full| (full, Instant::now()));
             self.progress.update(|state| state.newest_full = maintenance.newest.as_ref().map(|(full, _)| full.next));
         }
         if maintenance.newest.as_ref().map_or(Ok(true), |(full, _)| self.is_outdated(full, settings, epoch))? {
@@ -73,9 +73,17 @@ impl BackupService {
             repository.prune(settings.keep.get() as usize)?;
             // An interrupted rehearsal leaves a ledger and its keys behind, which must not outlive an erasure.
             drop(TaskTempDir::new(self.node.folder(), REHEARSAL_TASK));
+            self.list_full(repository)?;
             maintenance.is_pruned = true;
         }
         Ok(())
+    }
+
+    /// Lists the full backups, newest first, and publishes whether one predates an erasure.
+    fn list_full(&self, repository: &Repository) -> Result<Vec<FullBackup>> {
+        let backups = repository.full_backups()?;
+        self.node.backup_health().set_oldest_records_epoch(backups.iter().map(|it| it.records_epoch).min());
+        Ok(backups)
     }
 
     fn is_outdated(&self, full: &FullBackup, settings: &BackupSettings, epoch: u32) -> Result<bool> {
@@ -99,6 +107,7 @@ impl BackupService {
         self.progress.wait_for(next)?;
         let full = FullBackup { next, time_ms: time.0, records_epoch, sha256: to_hex(&manifest.file_hash.0) };
         repository.upload_full(&full, &scratch.file("copy"))?;
+        self.list_full(repository)?;
         self.progress.update(|state| state.newest_full = Some(next));
         backup::record_time(self.node.ledger().store(), time)?;
         tracing::info!(bytes = manifest.file_bytes, "made a full backup");

@@ -139,6 +139,7 @@ impl BackupService {
         self.failure().map_or(Ok(()), Err)?;
         BackupSettings::remove(self.node.folder())?;
         self.progress.update(|state| state.settings = None);
+        self.node.backup_health().set_oldest_records_epoch(None);
         Ok(self.node.ledger().store().stop_feed()?)
     }
 }

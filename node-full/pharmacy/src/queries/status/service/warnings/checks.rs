@@ -1,4 +1,4 @@
-//! Checks of the chain's time, the disk, the backup, erasures, the certificate and the anchors, with their thresholds.
+//! Checks of the chain's time, the disk, the backup, keys, the certificate and the anchors, with their thresholds.
 
 use super::CheckInput;
 use crate::queries::status::service::{DAY_MS, age};
@@ -28,6 +28,10 @@ pub(super) fn disk(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
 pub(super) fn backup(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
     let days = backup_age_ms(input)? / DAY_MS;
     Ok((days >= MAX_DAYS_WITHOUT_BACKUP).then(|| NodeError::new(Code::NodeBackupOld).with("count", days)))
+}
+
+pub(super) fn records_key(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
+    medproof_records::PatientRecordStore::require_key(input.folder, &input.view).map(|()| None)
 }
 
 pub(super) fn erasure(input: &CheckInput<'_>) -> Result<Option<NodeError>> {

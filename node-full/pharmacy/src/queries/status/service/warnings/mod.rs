@@ -20,6 +20,7 @@ use medproof_basics::{
 use medproof_core::header::UnixMillis;
 use medproof_ledger::{chain::tip, node::Node};
 use medproof_platform::{tls::TlsCertificate, witnesses::WitnessClient};
+use medproof_records::{PatientRecordStore, key_epochs};
 use medproof_store::StoreView;
 use std::{collections::BTreeSet, time::Duration};
 
@@ -28,6 +29,7 @@ const CHECKS: &[(&str, Check)] = &[
     ("clock", checks::chain_time),
     ("disk", checks::disk),
     ("backup", checks::backup),
+    ("records", checks::records_key),
     ("erasure", checks::erasure),
     ("certificate", checks::certificate),
     ("anchor", checks::anchor_in_use),
@@ -71,6 +73,9 @@ pub fn of_running_node(
     language: Language,
 ) -> Vec<NodeWarning> {
     let mut warnings = CheckInput::of(node, certificate).warnings(language);
+    // An erasure may have destroyed a key since the checks' view was taken.
+    let has_key = || PatientRecordStore::require_key(node.folder(), &node.view()).is_ok();
+    warnings.retain(|warning| warning.code != Code::RecordSealed.as_str() || !has_key());
     match network::health(node, witnesses, language) {
         Ok(network) => {
             // If the other validators disagree with this node's clock, the chain's time is not at fault.
@@ -83,6 +88,7 @@ pub fn of_running_node(
         ("disk", store_failure(node).map_or(Ok(None), Err)),
         ("clock", clock_guard::ignored_jump(node.clock()).map_or(Ok(None), Err)),
         ("blocks", blocks(node)),
+        ("erasure", Ok(backups_before_erasure(node))),
         ("certificate", Ok(certificate.and_then(TlsCertificate::reload_error))),
         ("log", Ok(lost_log_lines())),
     ];
@@ -124,6 +130,13 @@ fn blocks(node: &Node) -> Result<Option<NodeError>> {
     } else {
         Ok(None)
     }
+}
+
+/// Continues the warning about an erasure after the old key is gone, until the backups that it opened are gone too.
+fn backups_before_erasure(node: &Node) -> Option<NodeError> {
+    let backed_up = node.backup_health().oldest_records_epoch()?.max(1);
+    let keys = key_epochs(node.folder());
+    (keys.len() == 1 && keys.first() > Some(&backed_up)).then(|| NodeError::new(Code::NodeErasureRunning))
 }
 
 fn lost_log_lines() -> Option<NodeError> {
