@@ -407,6 +407,7 @@ codes! {
     RecordNotCommitted = "record.not-committed" => NotFound,
     RecordNotMerged = "record.not-merged" => Conflict,
     RecordPatient = "record.patient" => InvalidInput,
+    RecordRecallOpen = "record.recall-open" => Conflict,
     RecordReference = "record.reference" => InvalidInput,
     RecordRetention = "record.retention" => Conflict,
     RecordSealed = "record.sealed" => Unavailable,

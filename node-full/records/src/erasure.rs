@@ -9,7 +9,8 @@
 //! next start.
 
 use crate::{
-    AccessContext, DispensingKey, PatientRecordStore, ResourceId, due,
+    AccessContext, DispensingKey, GivenBatch, PatientRecordStore, ResourceId, due,
+    storage::ResourceMeta,
     tables::{self, METADATA, RecordTransaction},
 };
 use medproof_basics::{
@@ -52,6 +53,21 @@ impl PatientRecordStore {
         })
     }
 
+    /// Lists the doses that [`Self::erase`] would remove, or fails as it would.
+    pub fn erasable_doses(
+        &self,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+    ) -> Result<Vec<(ResourceId, GivenBatch)>> {
+        let resources = self.snapshot(|storage| {
+            let group =
+                if storage.was_erased(patient)? { Vec::new() } else { storage.visible_group(context, patient)? };
+            group.into_iter().map(|it| self.past_retention(storage, context, it)).collect::<Result<Vec<_>>>()
+        })?;
+        let dose = |(id, _)| self.given_in(context.caller.member, id).map(|it| Some((id, it?.0))).transpose();
+        resources.into_iter().flatten().filter_map(dose).collect()
+    }
+
     /// Re-encrypts the next rows of older epochs, and after the last ones destroys their files. Returns false if there is
     /// nothing to do. All erasures that begin during one pass over the rows share the next.
     pub fn continue_erasure(&self) -> Result<bool> {
@@ -72,15 +88,15 @@ impl PatientRecordStore {
         Ok(())
     }
 
-    /// Deletes a patient's rows. Fails while a record is within its retention period.
-    fn remove_patient(
+    /// Lists a patient's resources. Fails while a record is within its retention period.
+    fn past_retention(
         &self,
         storage: &RecordTransaction<'_>,
         context: AccessContext<'_>,
         patient: ResourceId,
-    ) -> Result {
-        let erased = storage.all_about(patient)?;
-        let records = erased.iter().filter(|(id, _)| !id.is_patient());
+    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
+        let resources = storage.all_about(patient)?;
+        let records = resources.iter().filter(|(id, _)| !id.is_patient());
         if let Some(newest) = records.map(|(_, meta)| meta.since.0).max() {
             let until = newest.saturating_add(u64::from(self.config.keep_days) * DAY_MS);
             if until > context.now.0 {
@@ -88,6 +104,17 @@ impl PatientRecordStore {
                 return Err(NodeError::new(Code::RecordRetention).with("day", day));
             }
         }
+        Ok(resources)
+    }
+
+    /// Deletes a patient's rows. Fails while a record is within its retention period.
+    fn remove_patient(
+        &self,
+        storage: &RecordTransaction<'_>,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+    ) -> Result {
+        let erased = self.past_retention(storage, context, patient)?;
         let mut names = BTreeSet::new();
         for (id, meta) in &erased {
             for version in 1..=meta.version {

@@ -61,7 +61,7 @@ impl Staff<'_> {
         self.post("/v1/my/batches", request).await["findings"][0].clone()
     }
 
-    async fn reach(self, patient: &str, topic: &Value) {
+    pub(super) async fn reach(self, patient: &str, topic: &Value) {
         let subject = json!({ "reference": format!("Patient/{patient}") });
         let call = json!({ "resourceType": "Communication", "status": "completed", "subject": subject, "topic": { "text": topic } });
         assert_eq!(self.send("/fhir/Communication", &call).await.status, 201);

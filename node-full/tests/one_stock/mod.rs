@@ -5,6 +5,7 @@ mod controlled;
 mod corrections;
 mod counter;
 mod counts;
+mod erasure;
 mod guarantees;
 mod holds;
 mod late;

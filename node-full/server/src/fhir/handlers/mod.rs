@@ -39,6 +39,7 @@ use medproof_interop::fhir::{
     service::{erasure, warnings::of_resource},
     types::RemovedRecords,
 };
+use medproof_pharmacy::workflows::recalls::service::erasure::require_reached;
 use medproof_platform::api::problem::Problem;
 use medproof_records::{
     AccessContext, FhirResource, FhirResourceType, FhirSearch, ResourceId, StoredResource, parse_etag,
@@ -168,6 +169,7 @@ pub(crate) async fn erase(
     context: RequestContext,
 ) -> HandlerResult {
     let (actor, id) = (request_actor(&app, &context)?, id.parse::<ResourceId>()?);
+    block_in_place(|| require_reached(&app.node, &app.records, actor, id))?;
     if preferences.is_async() {
         block_in_place(|| erasure::begin(&app.node, &app.records, actor, id))?;
         return Ok(StatusCode::ACCEPTED.into_response());

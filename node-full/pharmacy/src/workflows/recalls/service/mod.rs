@@ -3,6 +3,7 @@
 pub mod alerts;
 mod collection;
 pub mod entries;
+pub mod erasure;
 mod figures;
 pub mod identification;
 pub(crate) mod journeys;

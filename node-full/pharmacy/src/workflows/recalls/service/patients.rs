@@ -66,7 +66,11 @@ pub fn answer(
 }
 
 /// Combines the findings for each product that a dose may be.
-fn of_dose(node: &Node, finder: &MedicineFinder<'_>, given: &GivenBatch) -> Result<HospitalFinding, Problem> {
+pub(super) fn of_dose(
+    node: &Node,
+    finder: &MedicineFinder<'_>,
+    given: &GivenBatch,
+) -> Result<HospitalFinding, Problem> {
     let dose = Dose::read(&finder.index, finder.member, given)?;
     let all = dose.products.iter().map(|it| of_product(node, finder, &dose, it)).collect::<Result<Vec<_>, _>>()?;
     let is_nameless = dose.is_mapped && given.names.is_empty();
@@ -106,7 +110,7 @@ fn may_be_recalled(node: &Node, finder: &MedicineFinder<'_>, dose: &Dose) -> Res
     products.iter().try_fold(is_in_letter, |is_any, it| Ok(is_any || warns(&of_product(node, finder, dose, it)?)))
 }
 
-const fn warns(finding: &HospitalFinding) -> bool {
+pub(super) const fn warns(finding: &HospitalFinding) -> bool {
     finding.is_recalled || finding.is_possibly_recalled
 }
 

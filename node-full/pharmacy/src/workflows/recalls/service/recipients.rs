@@ -147,6 +147,17 @@ impl RecipientSearch<'_> {
         Ok(false)
     }
 
+    /// Returns true if the patient of one of these records has not been reached.
+    pub(super) fn has_unreached(&self, of_records: &[ResourceId]) -> Result<bool, Problem> {
+        for (patient, records) in self.candidates()?.by_patient {
+            if of_records.iter().any(|it| records.contains_key(it)) {
+                let doses = self.doses(patient, &records)?;
+                return Ok(!doses.is_empty() && deciding_call(&doses).is_none_or(|call| !call.is_reached));
+            }
+        }
+        Ok(false)
+    }
+
     pub(crate) fn list(&self, caller: &Caller, (after, limit): RecipientPage) -> Result<RecipientList, Problem> {
         let mut page = Vec::<(ResourceId, Vec<FoundDose>)>::new();
         let mut next = None;

@@ -1,0 +1,54 @@
+//! An erasure does not take an unreached patient out of an open recall.
+
+use super::{
+    HOSPITAL, REGULATOR, Staff, gtin, pack_code,
+    prescriptions::{DISPENSE, packs, request},
+    tablets,
+};
+use crate::{jobs::unlimited, test_node::TestNode};
+use serde_json::json;
+
+const REFUSED: &str = "record.recall-open";
+
+impl Staff<'_> {
+    async fn try_erasure(self, patient: &str) -> String {
+        let response = self.send(&format!("/fhir/Patient/{patient}/$erase"), &json!({})).await;
+        if response.status.is_success() { "ok".into() } else { response.code() }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_patient_is_erased_only_once_reached_or_after_the_recall() {
+    let node = TestNode::region_with(&unlimited(), |config| config.records.keep_days = 0).await;
+    node.node.clock().follow_wall();
+    let staff = Staff::of(&node, HOSPITAL);
+    for is_on_ledger in [false, true] {
+        let product = gtin(1 + u32::from(is_on_ledger));
+        let [reached, unreached, other] = [staff.patient().await, staff.patient().await, staff.patient().await];
+        let (end, body) = if is_on_ledger {
+            let codes = ["S1", "S2"].map(|serial| pack_code(&product, "A1", serial));
+            staff
+                .receive(codes.iter().map(|code| json!({ "code": code, "medicine": tablets("Otherol") })).collect())
+                .await;
+            for (patient, code) in [&reached, &unreached].into_iter().zip(codes) {
+                staff.post(DISPENSE, json!({ "patient": patient, "code": code })).await;
+            }
+            let recall = json!({ "measure": "recall", "product": product, "lot": "A1", "severity": 2 });
+            Staff::of(&node, REGULATOR).post("/v1/recalls", recall).await;
+            ("/v1/recalls/complete".into(), json!({ "product": product, "lot": "A1", "confirmed": true }))
+        } else {
+            staff.buy(&product, 10, "20").await;
+            for patient in [&reached, &unreached] {
+                staff.post(DISPENSE, request(patient, &product, packs(1))).await;
+            }
+            let letter = staff.letter(json!({ "products": [product], "text": "A1" })).await;
+            (format!("{letter}/close"), json!({ "reason": "Done" }))
+        };
+        assert_eq!([staff.try_erasure(&reached).await, staff.try_erasure(&other).await], [REFUSED, "ok"]);
+        let listed = staff.recipients(&format!("product={product}&lot=A1")).await;
+        staff.reach(&reached, &listed[&reached]["topics"][0]).await;
+        assert_eq!([staff.try_erasure(&reached).await, staff.try_erasure(&unreached).await], ["ok", REFUSED]);
+        staff.post(&end, body).await;
+        assert_eq!(staff.try_erasure(&unreached).await, "ok");
+    }
+}
