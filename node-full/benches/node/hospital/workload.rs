@@ -223,7 +223,9 @@ impl Counter<'_> {
 
     fn order_and_receive(&mut self, round: u64, percent: u64) -> Vec<Value> {
         let [_, outside, counted] = self.hospital.products(round);
-        let batch = |product| format!("]d201{product}17{}10L{round}", calendar::expiry_yymmdd());
+        // Letters, because a batch number such as L210 could also be a batch and a serial without their separator.
+        let lot: String = round.to_string().bytes().map(|digit| char::from(digit - b'0' + b'A')).collect();
+        let batch = |product| format!("]d201{product}17{}10L{lot}", calendar::expiry_yymmdd());
         let mut packs = |product, count| -> Vec<_> {
             self.serials(count).iter().map(|serial| format!("{}\x1d21{serial}", batch(product))).collect()
         };
