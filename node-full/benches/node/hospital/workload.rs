@@ -210,7 +210,8 @@ impl Counter<'_> {
     pub(crate) fn recall_progress(&mut self) {
         let [product, ..] = self.hospital.products(0);
         let progress = self.get(&format!("/v1/recalls/progress?product={product}&lot=R0"));
-        assert!(progress["holders"][0]["patients"]["affected"].as_u64() > Some(0), "{progress}");
+        let own = progress["holders"].as_array().unwrap().iter().find(|it| it["member"] == self.hospital.member);
+        assert!(own.is_some_and(|it| it["patients"]["affected"].as_u64() > Some(0)), "{progress}");
     }
 
     /// Sends the requests of a pharmacist's dashboard with one unfinished recall.
