@@ -4,6 +4,7 @@ mod answer;
 mod answer_batches;
 mod answer_listed;
 mod api;
+mod benchmark_chart;
 mod client_absence;
 mod client_basic;
 mod client_bucket;

@@ -53,6 +53,7 @@ pub(crate) const PROJECT: Area = &[
     "CONTRIBUTING.md",
     "SECURITY.md",
     "docs/benchmarks.md",
+    "docs/pictures/peers.svg",
     "xtask/src/install.rs",
     "xtask/src/release.rs",
     "xtask/src/semver.rs",
