@@ -56,10 +56,19 @@ impl PatientRecordStore {
         Ok(LINKS.all(&self.db.read()).first()?.is_some())
     }
 
-    /// Returns true if the dispensing was made for a patient of this node. This decrypts nothing, so it works even if
-    /// the key file is missing.
+    /// Returns true if the dispensing was made for a patient of this node who is not erased. It works even if the key
+    /// file is missing.
     pub fn is_linked(&self, key: &DispensingKey) -> Result<bool> {
-        LINKS.contains(&self.db.read(), key)
+        if self.keys.unfinished().is_none() {
+            return LINKS.contains(&self.db.read(), key);
+        }
+        // An erased patient's links stay until the last step of the erasure.
+        self.db.inspect(|tx| {
+            let storage = self.unchecked(tx);
+            let Some(sealed) = LINKS.get(tx, key)? else { return Ok(false) };
+            let Some(link) = storage.open_link(key, &sealed)? else { return Ok(true) };
+            Ok(!storage.was_erased(link.record.patient())?)
+        })
     }
 
     /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown, merged or inactive

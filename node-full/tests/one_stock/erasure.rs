@@ -52,3 +52,30 @@ async fn a_patient_is_erased_only_once_reached_or_after_the_recall() {
         assert_eq!(staff.try_erasure(&unreached).await, "ok");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erased_patients_pack_counts_as_without_a_patient_before_the_old_key_is_gone() {
+    let node = TestNode::region_with(&unlimited(), |config| config.records.keep_days = 0).await;
+    node.node.clock().follow_wall();
+    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+    let patients = [staff.patient().await, staff.patient().await];
+    let codes = ["S1", "S2"].map(|serial| pack_code(&product, "A1", serial));
+    staff.receive(codes.iter().map(|code| json!({ "code": code, "medicine": tablets("Otherol") })).collect()).await;
+    for (patient, code) in patients.iter().zip(codes) {
+        staff.post(DISPENSE, json!({ "patient": patient, "code": code })).await;
+    }
+    let token = staff.token();
+    let headers = [("authorization", token.as_str()), ("prefer", "respond-async")];
+    assert_eq!(
+        node.call_with("POST", &format!("/fhir/Patient/{}/$erase", patients[0]), &headers, "").await.status,
+        202
+    );
+    assert!(medproof_records::is_erasure_running(node.node.folder()));
+    loop {
+        let totals = &staff.get(&format!("/v1/recalls/recipients?product={product}&lot=A1")).await["totals"];
+        assert_eq!([&totals["patients"], &totals["without_patient"]], [1, 1]);
+        if !node.app.records.continue_erasure().unwrap() {
+            break;
+        }
+    }
+}
