@@ -71,6 +71,13 @@ impl PatientRecordStore {
         })
     }
 
+    /// Like [`Self::is_linked`], for a request that made one dispensing, under whichever pack or batch.
+    pub fn is_request_linked(&self, member: MemberId, request: &Digest) -> Result<bool> {
+        let prefix = DispensingKey([&member.encoded()[..], &request.0].concat());
+        let link = LINKS.under(&self.db.read(), &prefix).keys().next().transpose()?;
+        link.map_or(Ok(false), |key| self.is_linked(&key))
+    }
+
     /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown, merged or inactive
     /// patient.
     pub fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: ResourceId) -> Result {

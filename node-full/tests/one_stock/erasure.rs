@@ -1,9 +1,9 @@
 //! An erasure does not take an unreached patient out of an open recall.
 
 use super::{
-    HOSPITAL, REGULATOR, Staff, gtin, pack_code,
+    HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code,
     prescriptions::{DISPENSE, packs, request},
-    tablets,
+    tablets, units,
 };
 use crate::{jobs::unlimited, test_node::TestNode};
 use serde_json::json;
@@ -78,4 +78,37 @@ async fn an_erased_patients_pack_counts_as_without_a_patient_before_the_old_key_
             break;
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erased_patients_counted_doses_count_as_without_a_patient_while_they_are_out() {
+    let node = TestNode::region_with(&unlimited(), |config| config.records.keep_days = 0).await;
+    node.node.clock().follow_wall();
+    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+    let [erased, kept] = [staff.patient().await, staff.patient().await];
+    let line = |lot| json!({ "code": batch_code(&product, lot), "quantity": 10, "medicine": tablets("Examplol") });
+    staff.receive(json!(["A1", "B2", "C3"].map(line))).await;
+    staff.post(DISPENSE, request(&kept, &product, packs(1))).await;
+    for (path, mut body) in [
+        ("undo", json!({})),
+        ("return", json!({})),
+        ("return", json!({ "quantity": units(4) })),
+        ("correct", json!({ "lot": "B2", "reason": "Wrong shelf" })),
+    ] {
+        body["dispensing"] = staff.post(DISPENSE, request(&erased, &product, packs(1))).await["id"].clone();
+        staff.post(&format!("{DISPENSE}/{path}"), body).await;
+    }
+    staff.post(DISPENSE, request(&erased, &product, units(3))).await;
+    let totals = async |lot| {
+        let totals = &staff.get(&format!("/v1/recalls/recipients?product={product}{lot}")).await["totals"];
+        json!([totals["patients"], totals["without_patient"]])
+    };
+    assert_eq!(totals("").await, json!([2, 0]));
+    assert_eq!(staff.try_erasure(&erased).await, "ok");
+    for (lot, expected) in [("&lot=a1", [1, 2]), ("&lot=B2", [0, 1]), ("&lot=C3", [0, 0]), ("", [1, 3])] {
+        assert_eq!(totals(lot).await, json!(expected), "{lot}");
+    }
+    let letter = staff.letter(json!({ "products": [product], "text": "B2" })).await;
+    assert_eq!(staff.get(&letter).await["patients"]["without_patient"], 1);
+    assert_eq!(staff.progress(&product, "B2").await["patients"]["without_patient"], 1);
 }

@@ -20,6 +20,7 @@ pub mod single;
 mod split_boxes;
 mod surplus;
 mod unidentified;
+mod unlinked;
 pub mod unseen;
 
 use crate::{

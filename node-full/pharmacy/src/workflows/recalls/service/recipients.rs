@@ -3,12 +3,12 @@
 use super::{
     selection::{Inclusion, Selection},
     unidentified::UncodedRecords,
+    unlinked,
 };
 use crate::{
     domain::{
         doses::Dose,
         medicines::{service::links, types::BilingualNames},
-        pack_history::HistoryReader,
         prescriptions::codes,
         restrictions::{
             letters::{medicines::MedicineFinder, store},
@@ -21,7 +21,6 @@ use crate::{
 };
 use medproof_basics::{
     caller::Caller,
-    clock::format_time,
     identifiers::{named_products, parse_product, product_text},
 };
 use medproof_core::{
@@ -32,10 +31,7 @@ use medproof_core::{
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{names, problem::Problem};
-use medproof_records::{
-    AccessContext, Call, DispensingKey, GivenBatch, PatientRecordStore, ResourceId, code_key, recall_topic,
-};
-use medproof_rules::ItemId;
+use medproof_records::{AccessContext, Call, GivenBatch, PatientRecordStore, ResourceId, code_key, recall_topic};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -133,7 +129,7 @@ impl RecipientSearch<'_> {
         let unidentified =
             candidates.uncoded.unidentified(self.selections, candidates.unidentified.clone(), &listed)?;
         totals.unidentified = unidentified.iter().map(|medicine| medicine.records).sum();
-        totals.without_patient = self.without_patient(&recorded)?;
+        totals.without_patient = unlinked::count(self.records, self.finder, self.selections, &recorded)?;
         Ok((totals, unidentified))
     }
 
@@ -298,63 +294,6 @@ impl RecipientSearch<'_> {
             |call: &&Call| call.stored >= since && (call.topic == topic || call.is_about(&codes, &inclusion.subject));
         let last = calls.iter().rfind(is_about).cloned();
         Ok((topic, last))
-    }
-
-    /// Counts the dispensings of packs that have neither a link to a patient nor another system's record.
-    fn without_patient(&self, recorded: &HashMap<PackId, u64>) -> Result<u64, Problem> {
-        let MedicineFinder { index, member, .. } = self.finder;
-        let mut reader = HistoryReader::new(index);
-        let mut counts = HashMap::new();
-        for selection in self.selections {
-            for pack in self.held_packs(selection)? {
-                let (mut all, mut linked) = (0_u64, 0);
-                for event in reader
-                    .read(&pack)?
-                    .dispensings
-                    .iter()
-                    .filter(|it| it.head.member == *member && it.outstanding() > 0)
-                {
-                    if selection.passes(Some(&pack), &format_time(event.head.time))? {
-                        all += 1;
-                        linked += u64::from(self.records.is_linked(&DispensingKey::new(
-                            *member,
-                            &event.id,
-                            &index.paths().pack(&pack),
-                        ))?);
-                    }
-                }
-                let missing = all.saturating_sub(recorded.get(&pack).copied().unwrap_or(0).max(linked));
-                counts.extend((missing > 0).then_some((pack, missing)));
-            }
-        }
-        Ok(counts.values().sum())
-    }
-
-    /// Lists the selected packs that the member holds or has dispensed.
-    fn held_packs(&self, selection: &Selection<'_>) -> Result<Vec<PackId>, Problem> {
-        let MedicineFinder { index, member, .. } = self.finder;
-        let matcher = Matcher::new(*index, *member);
-        let mut packs = Vec::new();
-        for product in selection.products() {
-            let mut lots = Vec::new();
-            let own = index.stock(Some(product), None)?.into_iter().filter(|row| row.member == *member);
-            for lot in own.map(|row| row.lot).collect::<BTreeSet<_>>() {
-                lots.extend(selection.include(matcher, &matcher.goods(product, Some(&lot))?)?.map(|_| lot));
-            }
-            index.each_pack(product, &lots, |path, leaf| {
-                if index.pack_whereabouts(path, leaf)?.member == *member
-                    && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
-                {
-                    packs.push(pack);
-                }
-                Ok(())
-            })?;
-            for scope in &selection.scopes {
-                let RecallScope::Serial(serial, _) = scope else { continue };
-                packs.extend(index.canonical_pack(&PackId { product: product.clone(), serial: serial.clone() })?);
-            }
-        }
-        Ok(packs)
     }
 
     fn describe(&self, found: FoundDose, stored: &mut BTreeMap<ResourceId, Value>) -> Result<RecipientDose, Problem> {

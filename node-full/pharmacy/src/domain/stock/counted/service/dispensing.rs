@@ -361,7 +361,8 @@ impl Dispensing {
         Ok(DispensingKey::new(member, &Digest(self.id), &index.paths().lot(&product, &lot)))
     }
 
-    pub(super) fn newest_entry(&self) -> u64 {
+    /// Returns the number of the entry that took it from its present batch.
+    pub(crate) fn newest_entry(&self) -> u64 {
         self.corrected_entry.unwrap_or(self.entry)
     }
 
