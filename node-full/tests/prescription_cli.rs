@@ -54,7 +54,7 @@ fn a_pharmacist_works_from_the_prescription_to_the_month_end() {
     expect(&format!("sales compare {list}"), 0, &["Missing from the list", "inpatient", "Packs that agree: 1."]);
     let export = cli.file("sales.xlsx");
     expect(&format!("sales export --out {export}"), 0, &[]);
-    expect(&format!("sales compare {export}"), 0, &["Packs that agree: 2. Findings: 0."]);
+    expect(&format!("sales compare {export}"), 0, &["Packs that agree: 2. Findings: 0.", "not quantities"]);
 }
 
 #[test]

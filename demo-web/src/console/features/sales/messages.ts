@@ -92,8 +92,8 @@ export const MESSAGES = defineMessages({
   nothingCompared: ["Nothing was compared", "没有可比对的追溯码"],
   differs: ["{count} difference|{count} differences", "发现 {count} 项差异"],
   summary: [
-    "{from} to {to}. Codes in the list: {listed}. Packs that agree: {matched}. Dispensings without a trace code, not compared: {other}.",
-    "{from} 至 {to}：清单含追溯码 {listed} 个，相符 {matched} 个。另有 {other} 笔发药无追溯码，未比对。",
+    "{from} to {to}. Codes in the list: {listed}. Packs that agree: {matched}. Dispensings without a trace code, not compared: {other}. Only codes are compared, not quantities or prices.",
+    "{from} 至 {to}：清单含追溯码 {listed} 个，相符 {matched} 个。另有 {other} 笔发药无追溯码，未比对。仅比对追溯码，不比对数量和金额。",
   ],
   unreadSheets: [
     "Hidden sheets and sheets without codes were not read: {names}",
@@ -126,7 +126,7 @@ export const UPLOAD_FIELDS = defineMessages({
   split: ["Split pack (1 = yes)", "拆零标志（1 为是）"],
   kind: ["Kind of transaction", "业务类型"],
   reversal: ["Reversal (1 = yes)", "退药标志（1 为是）"],
-  quantity: ["Quantity (negative = reversal)", "数量（负数为退药）"],
+  quantity: ["Quantity (only its sign: negative = reversal)", "数量（仅看正负，负数为退药）"],
   result: ["Upload result in words", "上传结果（文字）"],
   uploaded: ["Upload result (1 = success)", "上传结果（1 为成功）"],
   "error-code": ["Upload result (0 = success)", "上传结果（0 为成功）"],
