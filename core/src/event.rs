@@ -34,7 +34,7 @@ pub const MAX_BODY_BYTES: usize = 1 << 20;
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct MemberRole(pub u8);
 
-/// The numeric code of an event kind. `docs/events.md` lists the codes.
+/// The numeric code of an event kind. `docs/reference/events.md` lists the codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct EventKind(pub u16);

@@ -1,7 +1,7 @@
 //! The plain-data API: takes bytes, text and numbers, and returns flat records.
 //!
 //! All bindings call only this layer, so they behave the same in every language. Times and ages are in ms, days count
-//! from 1970-01-01 UTC, and names follow `docs/format.md`.
+//! from 1970-01-01 UTC, and names follow `docs/reference/format.md`.
 
 mod bundle;
 mod contract;

@@ -8,7 +8,8 @@
 //! ```
 //!
 //! The validator commits in advance to a recovery key whose secret is kept on paper. After a recovery, that key signs the
-//! first header of the successor chain. The header's parent is the last retained block. See T83 in `docs/threats.md`.
+//! first header of the successor chain. The header's parent is the last retained block. See T83 in
+//! `docs/reference/threats.md`.
 
 use crate::{
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_number},

@@ -65,7 +65,7 @@ record! {
     /// One event in a timeline. It gives only the signer's role, because only member organisations are allowed to see
     /// who signed.
     Happening {
-        /// The event kind, as in `docs/events.md`. Display an unknown kind as "other".
+        /// The event kind, as in `docs/reference/events.md`. Display an unknown kind as "other".
         kind: u16,
         /// The day, counted from 1970-01-01.
         day: u32,

@@ -63,7 +63,7 @@ record! {
 record! {
     /// An element of a leaflet's text. Show its text as text, never as markup.
     LeafletNode {
-        /// The kind, as listed in `docs/leaflet-format.md`.
+        /// The kind, as listed in `docs/reference/leaflet-format.md`.
         kind: String,
         /// The text, a picture's description, or a list item's marker. An empty marker is a bullet.
         text: String,

@@ -5,7 +5,7 @@ use crate::{MemberInfo, record::record};
 record! {
     /// A recall or withdrawal that is in force.
     Recalled {
-        /// The numeric event kind, as listed in `docs/events.md`.
+        /// The numeric event kind, as listed in `docs/reference/events.md`.
         kind: u16,
         /// The day on which the recall or withdrawal was ordered, counted from 1970-01-01.
         day: u32,

@@ -13,8 +13,8 @@ const KOTLIN: &[&str] = &[
 
 /// Pages, the language of their samples, and the files that have them. Swift's tests check its manual.
 const PAGES: [(&[&str], &str, &[&str]); 2] = [
-    (&["docs/android.en.md", "docs/android.zh.md", "README.md", "README.zh.md"], "kotlin", KOTLIN),
-    (&["docs/python.en.md", "docs/python.zh.md"], "python", &["python/tests/documented.py"]),
+    (&["docs/en/library/android.md", "docs/zh/library/android.md", "README.md", "README.zh.md"], "kotlin", KOTLIN),
+    (&["docs/en/library/python.md", "docs/zh/library/python.md"], "python", &["python/tests/documented.py"]),
 ];
 
 #[test]

@@ -8,7 +8,7 @@
 //! | [`medproof_ledger`] | pool, chain, index, proofs, PostgreSQL and archive |
 //! | [`medproof_basics`] | errors, messages, configuration, clock, key files and outbound HTTP |
 //!
-//! The `medproof` program is built on top of them. See `docs/architecture.md`.
+//! The `medproof` program is built on top of them. See `docs/reference/architecture.md`.
 
 mod compat;
 

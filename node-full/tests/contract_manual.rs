@@ -1,4 +1,4 @@
-//! Runs the shell commands of `docs/contracts.en.md` verbatim, on the test network that the page starts.
+//! Runs the shell commands of `docs/en/operating/contracts.md` verbatim, on the test network that the page starts.
 
 use crate::{
     manual::{commands, read},
@@ -12,8 +12,8 @@ use std::{
     process::{Child, Command, Stdio},
 };
 
-const ENGLISH: &str = "docs/contracts.en.md";
-const CHINESE: &str = "docs/contracts.zh.md";
+const ENGLISH: &str = "docs/en/operating/contracts.md";
+const CHINESE: &str = "docs/zh/operating/contracts.md";
 
 /// The running `medproof testnet`. The end of its input stops it.
 struct Network {

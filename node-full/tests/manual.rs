@@ -5,17 +5,20 @@ use medproof_lists::{CellValue, ListFileFormat, write};
 use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
-/// The pages in reading order. `LANGUAGE` is a placeholder for the language suffix.
-const PAGES: [&str; 9] = [
-    "README.LANGUAGE.md",
-    "docs/lists.LANGUAGE.md",
-    "docs/leaflets.LANGUAGE.md",
-    "docs/patients.LANGUAGE.md",
-    "docs/fhir.LANGUAGE.md",
-    "docs/operate.LANGUAGE.md",
-    "docs/scenario.LANGUAGE.md",
-    "docs/network.LANGUAGE.md",
-    "docs/supply_chain.LANGUAGE.md",
+/// The pages in reading order. `*` is a placeholder for the language's folder.
+const PAGES: [&str; 12] = [
+    "docs/*/operating/README.md",
+    "docs/*/pharmacy/lists.md",
+    "docs/*/pharmacy/leaflets.md",
+    "docs/*/pharmacy/patients.md",
+    "docs/*/operating/fhir.md",
+    "docs/*/operating/configuration.md",
+    "docs/*/operating/members.md",
+    "docs/*/operating/accounts.md",
+    "docs/*/operating/api.md",
+    "docs/*/pharmacy/scenario.md",
+    "docs/*/operating/network.md",
+    "docs/*/pharmacy/supply-chain.md",
 ];
 
 /// Prefixes of the commands to skip, because other checks cover them or because they would modify the machine.
@@ -146,11 +149,7 @@ pub(crate) fn commands(text: &str) -> Vec<(usize, String)> {
 fn script(language: &str) -> (String, usize) {
     let (mut script, mut count, mut before) = (PRELUDE.to_owned(), 0, SETUP_STEPS.to_vec());
     for page in PAGES {
-        let name = if page.starts_with("README") && language == "en" {
-            "README.md".to_owned()
-        } else {
-            page.replace("LANGUAGE", language)
-        };
+        let name = page.replace('*', language);
         for (line, command) in commands(&read(&name)) {
             if let Some(at) = before.iter().position(|(start, _)| command.starts_with(start)) {
                 script += &format!("{}\n", before.remove(at).1);
@@ -180,9 +179,9 @@ fn create_input_files(folder: &Path, language: &str) {
     let text = |text: &str| CellValue::Text(text.to_owned());
     let row = ["09504000059118", "布洛芬", "B7", &calendar::expiry_date(), "S1"].map(text).to_vec();
     let list = write(ListFileFormat::Xlsx, &["GTIN", "名称", "批号", "有效期", "序列号"], &[row]).expect("a list");
-    let patients = read(&format!("docs/patients.{language}.md"));
+    let patients = read(&format!("docs/{language}/pharmacy/patients.md"));
     let vaccination = patients.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
-    let leaflets = read(&format!("docs/leaflets.{language}.md"));
+    let leaflets = read(&format!("docs/{language}/pharmacy/leaflets.md"));
     let leaflet = leaflets.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
     let files = [
         ("stock.xlsx", &*list),

@@ -100,7 +100,7 @@ fn each_proof_of_the_hospital_scenario_is_verified_offline() {
 /// command prints it.
 #[test]
 fn the_guides_show_what_the_program_prints() {
-    for (language, guide) in [("C.UTF-8", "scenario.en.md"), ("zh_CN.UTF-8", "scenario.zh.md")] {
+    for (language, guide) in [("C.UTF-8", "en/pharmacy/scenario.md"), ("zh_CN.UTF-8", "zh/pharmacy/scenario.md")] {
         let temp_dir = tempfile::tempdir().expect("a folder");
         let out = temp_dir.path().join("story").display().to_string();
         let guide = fs::read_to_string(Path::new("../docs").join(guide)).expect("a page");

@@ -1,4 +1,4 @@
-// Checks that `cargo xtask demo` shows what `docs/demo.en.md` promises. `demo_pharmacy.rs` checks the figures.
+// Checks that `cargo xtask demo` shows what `docs/en/operating/demo.md` promises. `demo_pharmacy.rs` checks the figures.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -38,7 +38,7 @@ const TOPICS = {
 };
 
 test("the pharmacist finds every topic of the manual", async (t) => {
-  const [table] = /^\| topic [^]*?\n\n/m.exec(readFileSync("../../docs/demo.en.md", "utf8"));
+  const [table] = /^\| topic [^]*?\n\n/m.exec(readFileSync("../../docs/en/operating/demo.md", "utf8"));
   const topics = [...table.matchAll(/^\| (.+?) \|/gm)].map(([, topic]) => topic);
   assert.deepEqual(Object.keys(TOPICS), topics.slice(1));
   const page = await openConsole(t, here.browser, here.node, "pharmacist");

@@ -1,4 +1,4 @@
-// A shop: a page made from docs/embed.*.md by copy and paste, on an origin of its own, and two nodes on others.
+// A shop: a page made from docs/*/library/shop.md by copy and paste, on an origin of its own, and two nodes on others.
 
 import { spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -40,7 +40,7 @@ export async function front(node) {
 
 /** The guide's example in a shop's page, with the shop's own code and nodes; its policy is the guide's too. */
 export async function shop({ liar, browser, nodes, closing }, language, { change = (html) => html, spoil = (bytes) => bytes, outcome = "ok_buyer", host = "127.0.0.1", context = {} } = {}) {
-  const guide = readFileSync(join(import.meta.dirname, `../../docs/embed.${language}.md`), "utf8");
+  const guide = readFileSync(join(import.meta.dirname, `../../docs/${language}/library/shop.md`), "utf8");
   const [html, policy] = [...guide.matchAll(/```(?:html)?\n([\s\S]*?)```/g)].map(([, text]) => text.trim());
   const integrity = readFileSync(join(site, "widget/v1/integrity.txt"), "utf8").trim();
   const filled = (text) => text.replaceAll("https://node-a.example", nodes[0].url).replaceAll("https://node-b.example", nodes[1].url).replace("INTEGRITY", integrity);

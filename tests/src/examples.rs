@@ -1,5 +1,5 @@
-//! Generates the worked examples in section 15 of `docs/format.md`: one encoded message of every type, split into its
-//! fields.
+//! Generates the worked examples in section 15 of `docs/reference/format.md`: one encoded message of every type, split
+//! into its fields.
 
 use crate::{
     ledger::{GENESIS_MS, Ledger, TestValidators, parse_unambiguous, public_key, signing_key},
@@ -27,7 +27,7 @@ use medproof_core::{
 };
 use std::fmt::Write;
 
-/// Renders the examples as Markdown, exactly as they appear in `docs/format.md`.
+/// Renders the examples as Markdown, exactly as they appear in `docs/reference/format.md`.
 pub fn section() -> String {
     let mut out = String::new();
     for (title, fields) in examples() {

@@ -26,10 +26,10 @@ pub mod world;
 
 /// The English guide, included so that its examples are compiled.
 #[cfg(doctest)]
-#[doc = include_str!("../../docs/guide.en.md")]
+#[doc = include_str!("../../docs/en/library/rust.md")]
 mod guide_en {}
 
 /// The Chinese guide.
 #[cfg(doctest)]
-#[doc = include_str!("../../docs/guide.zh.md")]
+#[doc = include_str!("../../docs/zh/library/rust.md")]
 mod guide_zh {}

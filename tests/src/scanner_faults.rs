@@ -103,10 +103,10 @@ fn typed(text: &str, layout: &str) -> String {
     text.chars().map(|c| if c == GS { c } else { layout.chars().nth(c as usize - 0x20).expect("a key") }).collect()
 }
 
-/// Returns the keyboard layouts listed in `docs/format.md`, one string per layout. The string shows what the layout
-/// produces in place of each US character, in ASCII order from space to `~`.
+/// Returns the keyboard layouts listed in `docs/reference/format.md`, one string per layout. The string shows what the
+/// layout produces in place of each US character, in ASCII order from space to `~`.
 pub fn layouts() -> Vec<String> {
-    let page = include_str!("../../docs/format.md");
+    let page = include_str!("../../docs/reference/format.md");
     let american: String = (' '..='~').collect();
     let mut lines = page.lines().skip_while(|line| !line.ends_with(&american));
     let start = lines.next().map_or(0, |line| line.len() - american.len());

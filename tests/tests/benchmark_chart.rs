@@ -1,4 +1,4 @@
-//! Draws the chart of `docs/benchmarks.md` from its first table, so that the two cannot differ.
+//! Draws the chart of `docs/reference/benchmarks.md` from its first table, so that the two cannot differ.
 
 use std::{env, fs};
 
@@ -56,7 +56,7 @@ fn draw(bars: &[Bar<'_>]) -> String {
 
 #[test]
 fn the_chart_shows_the_table() {
-    let page = fs::read_to_string("../docs/benchmarks.md").expect("the page");
+    let page = fs::read_to_string("../docs/reference/benchmarks.md").expect("the page");
     let chart = draw(&bars(&page));
     if env::var_os("MEDPROOF_WRITE_PAGES").is_some() {
         fs::write(CHART, &chart).expect("a writable folder");

@@ -1,12 +1,12 @@
-//! Checks that `docs/format.md` matches `medproof-core`: the worked examples, the verdict table and the GS1 rules for
-//! which application identifiers go together.
+//! Checks that `docs/reference/format.md` matches `medproof-core`: the worked examples, the verdict table and the GS1
+//! rules for which application identifiers go together.
 
 use medproof_core::verdict::{Overall, table::TABLE};
 use medproof_tests::{examples, report};
 use std::path::Path;
 
 fn page() -> String {
-    std::fs::read_to_string("../docs/format.md").expect("the page")
+    std::fs::read_to_string("../docs/reference/format.md").expect("the page")
 }
 
 #[test]

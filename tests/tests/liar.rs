@@ -38,7 +38,7 @@ fn the_honest_node_settles_scans_with_several_readings() {
 
 #[test]
 fn the_page_lists_the_answers_that_clients_are_tested_for() {
-    let page = include_str!("../../docs/client.md");
+    let page = include_str!("../../docs/reference/client.md");
     for (behaviour, alone, with_honest) in EXPECTED_VERDICTS {
         let row = page.lines().find(|line| line.starts_with(&format!("| `{}` |", behaviour.name())));
         let answers = format!(" | {} | {with_honest} |", alone.unwrap_or("no answer"));

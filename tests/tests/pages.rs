@@ -17,9 +17,15 @@ struct SectionOutline {
 /// Returns the repository's Markdown pages.
 fn pages() -> Vec<PathBuf> {
     let mut pages = Vec::new();
-    for folder in ["..", "../docs", "../tests", "../wasm/npm"] {
-        let files = fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());
-        pages.extend(files.filter(|path| path.extension().is_some_and(|ending| ending == "md")));
+    let mut folders = Vec::from(["..", "../docs", "../examples", "../tests", "../wasm/npm"].map(PathBuf::from));
+    while let Some(folder) = folders.pop() {
+        for path in fs::read_dir(&folder).expect("a folder").map(|file| file.expect("a file").path()) {
+            if path.extension().is_some_and(|ending| ending == "md") {
+                pages.push(path);
+            } else if path.is_dir() && folder.starts_with("../docs") {
+                folders.push(path);
+            }
+        }
     }
     pages.sort();
     assert!(pages.len() > 20, "{pages:?}");
@@ -63,19 +69,21 @@ fn sections(text: &str) -> Vec<SectionOutline> {
     found
 }
 
-/// Returns the English version of a Chinese page, such as `README.md` for `README.zh.md` or `guide.en.md` for
-/// `guide.zh.md`.
+/// Returns the English version of a Chinese page: `README.md` for `README.zh.md`, or the same path under `docs/en`.
 fn english_version(chinese: &Path) -> Option<PathBuf> {
-    let name = chinese.file_name()?.to_str()?.strip_suffix(".zh.md")?;
-    let twins = [format!("{name}.en.md"), format!("{name}.md")].map(|name| chinese.with_file_name(name));
-    Some(twins.into_iter().find(|twin| twin.exists()).unwrap_or_else(|| panic!("{name} is in Chinese alone")))
+    let twin = match chinese.strip_prefix("../docs/zh") {
+        Ok(rest) => Path::new("../docs/en").join(rest),
+        Err(_) => PathBuf::from(format!("{}.md", chinese.to_str()?.strip_suffix(".zh.md")?)),
+    };
+    assert!(twin.exists(), "{} is in Chinese alone", chinese.display());
+    Some(twin)
 }
 
 #[test]
 fn both_languages_have_the_same_sections() {
     let pages = pages();
     let twins: Vec<_> = pages.iter().filter_map(|page| Some((english_version(page)?, page))).collect();
-    let is_english = |page: &&PathBuf| page.to_string_lossy().ends_with(".en.md");
+    let is_english = |page: &&PathBuf| page.starts_with("../docs/en");
     let with_twin: BTreeSet<_> = twins.iter().map(|(english, _)| english).collect();
     let untranslated: Vec<_> = pages.iter().filter(is_english).filter(|page| !with_twin.contains(page)).collect();
     assert!(untranslated.is_empty(), "in English alone: {untranslated:?}");

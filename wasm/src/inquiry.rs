@@ -1,4 +1,4 @@
-//! The network flow of `docs/client.md`. The caller performs the HTTP requests.
+//! The network flow of `docs/reference/client.md`. The caller performs the HTTP requests.
 
 use crate::{
     Client,

@@ -5,7 +5,7 @@
 //! asks nodes   storable  pure                            message keys               text
 //! ```
 //!
-//! Pages, widget, apps and libraries only show an [`Assessment`]. `docs/client.md` lists the rules.
+//! Pages, widget, apps and libraries only show an [`Assessment`]. `docs/reference/client.md` lists the rules.
 
 /// Declares plain records that the bindings pass on.
 macro_rules! records {

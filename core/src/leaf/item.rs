@@ -49,7 +49,7 @@ pub struct Lot {
     pub lot: identity::Lot,
 }
 
-/// The leaf of a pack. See `docs/format.md` for the encoding.
+/// The leaf of a pack. See `docs/reference/format.md` for the encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Pack {

@@ -49,8 +49,8 @@ pub enum UnitLocation {
     Dissolved(Digest),
 }
 
-/// The leaf of a logistic unit. Each reuse (generation) of an SSCC has its own leaf. See `docs/format.md` for the
-/// encoding.
+/// The leaf of a logistic unit. Each reuse (generation) of an SSCC has its own leaf. See `docs/reference/format.md` for
+/// the encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct LogisticUnitLeaf {

@@ -1,4 +1,4 @@
-//! Package leaflets and their proofs (`docs/leaflet-format.md`).
+//! Package leaflets and their proofs (`docs/reference/leaflet-format.md`).
 //!
 //! ```text
 //! state root ─► the product's leaf ─► list of current leaflets ─► document ─► pictures

@@ -81,7 +81,7 @@ pub struct MemberInfo {
 #[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Happening {
-    /// The event kind, as in `docs/events.md`. Clients display an unknown kind as "other".
+    /// The event kind, as in `docs/reference/events.md`. Clients display an unknown kind as "other".
     pub kind: u16,
     /// The day of the event, counted from 1970-01-01 UTC.
     pub day: u32,

@@ -1,5 +1,5 @@
-//! The client's network flow (`docs/client.md`) as a sans-I/O state machine. It decides which requests to send and
-//! evaluates the responses.
+//! The client's network flow (`docs/reference/client.md`) as a sans-I/O state machine. It decides which requests to
+//! send and evaluates the responses.
 //!
 //! ```text
 //! begin ──► questions ──► the caller sends them, all at once ──► replies ──► next ──► questions …

@@ -99,7 +99,7 @@ pub struct LeafletEdition {
 #[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct LeafletNode {
-    /// The kind, as listed in `docs/leaflet-format.md`.
+    /// The kind, as listed in `docs/reference/leaflet-format.md`.
     #[cfg_attr(
         feature = "typescript",
         tsify(

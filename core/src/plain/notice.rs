@@ -14,7 +14,7 @@ use tsify::Tsify;
 #[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Recalled {
-    /// The numeric code of the event kind, as listed in `docs/events.md`.
+    /// The numeric code of the event kind, as listed in `docs/reference/events.md`.
     pub kind: u16,
     /// The day on which it was ordered.
     pub day: u32,

@@ -6,7 +6,7 @@
 //! SafetyProof ──Client::verify_safety_list──► SafetyList ──check(product, label, now)──► SafetyCheck
 //! ```
 //!
-//! `docs/safety-list.md` has the format and the threats.
+//! `docs/reference/safety-list.md` has the format and the threats.
 
 mod list;
 mod memory;

@@ -1,7 +1,7 @@
 //! The verdict table, which maps an item's worst state and the purpose of the check to an overall result. The proof's
 //! age is taken into account afterwards.
 //!
-//! The table is documented in `docs/format.md`, and the shared test vectors cover every cell.
+//! The table is documented in `docs/reference/format.md`, and the shared test vectors cover every cell.
 
 use super::{Freshness, Overall, Purpose};
 use crate::leaf::State;

@@ -1,4 +1,4 @@
-// A file that shows fields of a record: a disclosure (docs/format.md, "Disclosed records"), and behind it the proof that the
+// A file that shows fields of a record: a disclosure (docs/reference/format.md, "Disclosed records"), and behind it the proof that the
 // ledger has a commitment to that record. So it can be checked where no node can be asked.
 
 export interface ShownFile {

@@ -1,4 +1,4 @@
-// The anchor (trust file) of a shop's page. docs/format.md, section 4, has the layout.
+// The anchor (trust file) of a shop's page. docs/reference/format.md, section 4, has the layout.
 
 import type { Verifier } from "@medproof/verify";
 import { answered } from "../shared/pinned.js";

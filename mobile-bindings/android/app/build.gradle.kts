@@ -10,7 +10,7 @@ plugins {
 val cargoTarget: File by rootProject.extra
 val generated: File = cargoTarget.resolve("android/generated")
 
-/** Returns a property that docs/android_app.en.md describes. */
+/** Returns a property that docs/en/library/patient-app.md describes. */
 fun setting(name: String): String? = providers.gradleProperty("medproof.$name").orNull
 
 fun abisOf(module: String): Set<String> = generated.resolve("$module/jniLibs").list().orEmpty().toSet()

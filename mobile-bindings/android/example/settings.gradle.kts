@@ -1,4 +1,4 @@
-// A new app that follows docs/android.en.md.
+// A new app that follows docs/en/library/android.md.
 pluginManagement {
     repositories {
         mavenCentral()

@@ -1,4 +1,4 @@
-"""Checks scans against nodes of which it believes none (``docs/client.md``)."""
+"""Checks scans against nodes of which it believes none (``docs/reference/client.md``)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-# The check of `docs/python.en.md`, as it stands there: its types are checked, and
+# The check of `docs/en/library/python.md`, as it stands there: its types are checked, and
 # `mobile-bindings/tests/documented.rs` holds it against the page. It wants real nodes, so no test runs it.
 from pathlib import Path
 from medproof import MedProof, Purpose, Replies

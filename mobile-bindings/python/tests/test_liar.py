@@ -1,4 +1,4 @@
-"""Every outcome by an honest node, and every behaviour of the scripted lying node (``docs/client.md``)."""
+"""Every outcome by an honest node, and every behaviour of the scripted lying node (``docs/reference/client.md``)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-//! Runs, builds and tests WebAssembly contracts. `docs/contracts.en.md` is the manual.
+//! Runs, builds and tests WebAssembly contracts. `docs/en/operating/contracts.md` is the manual.
 //!
 //! * [`Program`] is a compiled module, and [`Manifest`] the description that it carries.
 //! * [`Budget`] and [`BlockRunner`] run ledger contracts for the rules.

@@ -1,4 +1,4 @@
-//! The checks on packs and logistic units that all event kinds share (`docs/events.md` section 4).
+//! The checks on packs and logistic units that all event kinds share (`docs/reference/events.md` section 4).
 //!
 //! They run in this order: the item's existence, its location, its state, its lot and product, and the sender's
 //! relationship to it (holder, issuer and so on).
@@ -197,7 +197,7 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Checks the item's location, state, lot and product, and the sender's relationship to the item. These are checks
-    /// 2 to 5 of `docs/events.md` section 4.
+    /// 2 to 5 of `docs/reference/events.md` section 4.
     fn check(
         &mut self,
         mut item: ItemWorkingCopy,
@@ -268,8 +268,8 @@ impl ExecutionContext<'_, '_> {
         require(self.today.0 <= last, Rule::UndoDays)
     }
 
-    /// Rejects shipping, ward issue, dispensing and export of restricted or expired packs (`docs/events.md` section
-    /// 6.5). Other actions, such as returning or destroying them, remain allowed.
+    /// Rejects shipping, ward issue, dispensing and export of restricted or expired packs (`docs/reference/events.md`
+    /// section 6.5). Other actions, such as returning or destroying them, remain allowed.
     fn check_market(&mut self, item: &ItemWorkingCopy, column: ItemColumn) -> Result<(), ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else { return Ok(()) };
         if !goes_forward(column) {

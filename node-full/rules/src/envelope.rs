@@ -1,4 +1,4 @@
-//! Envelope checks, which run on every event before its body is decoded (`docs/events.md` section 2).
+//! Envelope checks, which run on every event before its body is decoded (`docs/reference/events.md` section 2).
 
 use crate::{
     body::{Capacity, EventBody, approval_of},

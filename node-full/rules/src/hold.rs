@@ -1,5 +1,5 @@
 //! Holds (locks and quarantines) on an item, stored as one bit each, and the item state that results from them
-//! (`docs/events.md` section 3). State 8 is quarantined and state 7 is locked.
+//! (`docs/reference/events.md` section 3). State 8 is quarantined and state 7 is locked.
 //!
 //! ```text
 //! state = 8 if quarantined or an excursion, else 7 if locked by anyone, else the prior state

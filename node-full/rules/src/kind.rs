@@ -1,4 +1,4 @@
-//! The event kinds: numbers, names and permitted senders (`docs/events.md` sections 3 and 11).
+//! The event kinds: numbers, names and permitted senders (`docs/reference/events.md` sections 3 and 11).
 
 use crate::body::Capacity;
 #[doc(hidden)]
@@ -14,8 +14,8 @@ pub struct EventKindDefinition {
     /// Its name, for display in messages and on web pages.
     pub name: &'static str,
     /// Who can send this kind: one string per role, from 1 (regulator) to 5 (pharmacy). Each letter is an allowed
-    /// relationship to the items (holder, issuer and so on), as written in `docs/events.md`. An empty string means that
-    /// the role cannot send this kind.
+    /// relationship to the items (holder, issuer and so on), as written in `docs/reference/events.md`. An empty string
+    /// means that the role cannot send this kind.
     pub senders: [&'static str; 5],
     /// The relationships (holder, issuer and so on) that allow a sender to act on the event's items. Empty if the kind
     /// has no items.

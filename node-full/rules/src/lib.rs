@@ -1,7 +1,7 @@
 //! The ledger's state transition rules: a pure function of the previous state, the event and the header's time.
 //!
-//! This crate implements `docs/events.md`. An event is checked in a fixed order and is applied or refused atomically.
-//! Every refusal has a stable code. The crate does not access the clock, files or network.
+//! This crate implements `docs/reference/events.md`. An event is checked in a fixed order and is applied or refused
+//! atomically. Every refusal has a stable code. The crate does not access the clock, files or network.
 //!
 //! * [`body`] builds, encodes and decodes event bodies.
 //! * [`BlockExecutor`] applies events in sequence on top of a [`StateReader`] and returns the block's [`StateChanges`].

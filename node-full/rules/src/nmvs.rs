@@ -1,5 +1,5 @@
 //! Mapping of refusals to the alerts of the European Medicines Verification System (EMVS) and the return codes of its
-//! national systems (NMVS). See `docs/events.md` section 9.
+//! national systems (NMVS). See `docs/reference/events.md` section 9.
 //!
 //! An alert means only that a pack is suspected of being falsified. Refused events leave no trace on the ledger.
 
@@ -83,7 +83,7 @@ const FORWARD: &[EventKind] = &[
 ];
 const ALREADY_SET: &str = "NMVS_NC_PCK_19";
 
-/// The mappings, in the order of `docs/events.md`. The first match applies.
+/// The mappings, in the order of `docs/reference/events.md`. The first match applies.
 pub const ROWS: [AlertMapping; 17] = [
     row(&[Rule::ProductAbsent], ALL, "A1"),
     row(&[Rule::LotAbsent], LOTS, "A2").returns("NMVS_FE_LOT_03"),

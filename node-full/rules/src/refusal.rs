@@ -1,4 +1,4 @@
-//! Reasons for refusing an event: all codes of `docs/events.md` in one table.
+//! Reasons for refusing an event: all codes of `docs/reference/events.md` in one table.
 
 use crate::overlay::ReadError;
 use medproof_core::{leaf::State, verdict::codes};
@@ -165,7 +165,7 @@ macro_rules! rules {
             }
         }
 
-        /// All refusal codes, as listed in `docs/events.md` section 14.
+        /// All refusal codes, as listed in `docs/reference/events.md` section 14.
         pub const CODES: &[&str] = &[$($code,)* $($state,)*];
     };
 }

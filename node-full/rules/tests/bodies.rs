@@ -349,7 +349,7 @@ fn enforces_documented_item_limits() {
     assert!(EventBody::decode(number::DISPENSE, &body(17).to_bytes()).is_err());
 }
 
-/// Checks the sizes given in `docs/events.md` section 1.
+/// Checks the sizes given in `docs/reference/events.md` section 1.
 #[test]
 fn ten_thousand_packs_fit_an_event() {
     let serial = |n: usize| Serial::new(&format!("{n:020}")).expect("a serial");

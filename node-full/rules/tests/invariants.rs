@@ -1,4 +1,4 @@
-//! Checks the invariants of `docs/events.md` section 8 on random event sequences in a small consortium.
+//! Checks the invariants of `docs/reference/events.md` section 8 on random event sequences in a small consortium.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 

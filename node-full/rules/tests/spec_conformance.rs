@@ -1,4 +1,4 @@
-//! Checks that the code matches `docs/events.md`: kinds, roles, state tables, codes and alerts.
+//! Checks that the code matches `docs/reference/events.md`: kinds, roles, state tables, codes and alerts.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 

@@ -1,4 +1,4 @@
-//! Parses the state tables in `docs/events.md` and tests every cell with an event.
+//! Parses the state tables in `docs/reference/events.md` and tests every cell with an event.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, clippy::type_complexity, reason = "tests")]
 
@@ -265,8 +265,8 @@ fn commitments(path: &Path) -> (medproof_core::hash::Digest, medproof_core::hash
     (holder(&holder_salt(&HOLDER_SALT.0, path), member), place(&holder_salt(&PLACE_SALT.0, path), member, SITE.0))
 }
 
-/// Tests every table cell in a section of `docs/events.md`, and asserts that there are `cells` of them. Returns the
-/// refusal codes seen.
+/// Tests every table cell in a section of `docs/reference/events.md`, and asserts that there are `cells` of them.
+/// Returns the refusal codes seen.
 fn try_all(
     section: &str,
     cells: usize,
@@ -458,8 +458,8 @@ fn product_transitions_match_the_table() {
     assert_eq!(seen_codes, state_codes("product"));
 }
 
-/// Tests the table in `docs/events.md` section 6.5. The pack is first put in a state that allows the event kind under
-/// test, so only the lot or product can cause a refusal.
+/// Tests the table in `docs/reference/events.md` section 6.5. The pack is first put in a state that allows the event
+/// kind under test, so only the lot or product can cause a refusal.
 #[test]
 fn lot_and_product_state_block_forward_movement() {
     let stock = stock();

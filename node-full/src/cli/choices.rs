@@ -1,4 +1,4 @@
-//! Names for the numeric codes of `docs/events.md`. Options accept the name or the number.
+//! Names for the numeric codes of `docs/reference/events.md`. Options accept the name or the number.
 
 use super::output::Printer;
 use clap::{

@@ -138,7 +138,7 @@ pub(crate) struct BatchTargetArgs {
     lot: String,
 }
 
-/// The cause of a recall, as numbered in `docs/events.md`.
+/// The cause of a recall, as numbered in `docs/reference/events.md`.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum RecallCause {
     /// Another quality defect.

@@ -62,7 +62,7 @@ fn anchors_are_reported_unless_the_node_renews_them_in_time() {
 fn rules_dashboard_and_manual_name_only_metrics_that_exist() {
     let [all, current] = scrape(&Hospital::new());
     let has = |metrics: &str, name: &str| metrics.lines().any(|line| line.split([' ', '{']).next() == Some(name));
-    let manual = include_str!("../../../docs/operate.en.md").split_once("## Monitoring").unwrap().1;
+    let manual = include_str!("../../../docs/en/operating/monitoring.md");
     for (text, metrics) in [(RULES, &current), (DASHBOARD, &current), (manual, &all)] {
         let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let names: Vec<&str> = words.filter(|word| word.starts_with("medproof_")).collect();

@@ -3,7 +3,7 @@
 use super::*;
 
 fn commands(language: &str) -> Vec<String> {
-    let lines = crate::manual::commands(&crate::manual::read(&format!("docs/recovery.{language}.md")));
+    let lines = crate::manual::commands(&crate::manual::read(&format!("docs/{language}/operating/recovery.md")));
     let local = |line: &str| line.replacen("medproof ", "", 1).replace(" /mnt/", " ").replace(" /backups/", " ");
     lines.iter().map(|(_, line)| local(line.split(" #").next().unwrap().trim_end())).collect()
 }

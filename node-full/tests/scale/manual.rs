@@ -1,4 +1,4 @@
-//! Runs the commands and the proxy configuration of `docs/scale.en.md` verbatim.
+//! Runs the commands and the proxy configuration of `docs/en/operating/scale.md` verbatim.
 
 use super::{cluster::create_cluster, code_block, expected};
 use crate::{

@@ -1,4 +1,4 @@
-//! Nodes with real PostgreSQL and S3 servers, as `docs/scale.en.md` describes them.
+//! Nodes with real PostgreSQL and S3 servers, as `docs/en/operating/scale.md` describes them.
 
 mod archive;
 mod cluster;
@@ -17,13 +17,16 @@ mod stock_journal;
 use crate::servers::{PASSWORD, postgres::PostgresServer, stdout_of};
 use std::process::Command;
 
-const PAGE: &str = include_str!("../../../docs/scale.en.md");
+const PAGE: &str = include_str!("../../../docs/en/operating/scale.md");
 
-/// Returns the code block in `docs/scale.en.md` that contains `text`, and asserts that the Chinese page has the same
-/// block.
+/// Returns the code block in `docs/en/operating/scale.md` that contains `text`, and asserts that the Chinese page has
+/// the same block.
 fn code_block(text: &str) -> &'static str {
     let block = PAGE.split("```").skip(1).step_by(2).find(|block| block.contains(text)).expect(text);
-    assert!(include_str!("../../../docs/scale.zh.md").contains(&block.replace("name_en", "name_zh")), "{block}");
+    assert!(
+        include_str!("../../../docs/zh/operating/scale.md").contains(&block.replace("name_en", "name_zh")),
+        "{block}"
+    );
     block.split_once('\n').unwrap().1
 }
 

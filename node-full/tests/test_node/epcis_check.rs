@@ -34,9 +34,10 @@ static STANDARD: LazyLock<Option<Value>> = LazyLock::new(|| {
 /// Compiled schemas, keyed by operation and status.
 static SCHEMAS: LazyLock<Mutex<HashMap<String, Arc<ResponseSchema>>>> = LazyLock::new(Mutex::default);
 
-/// The responses that `docs/epcis.md` lists as deviating from the standard, as labels such as "POST /queries, 400".
+/// The responses that `docs/reference/epcis.md` lists as deviating from the standard, as labels such as "POST /queries,
+/// 400".
 pub(crate) static DOCUMENTED_DEVIATIONS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let page = include_str!("../../../docs/epcis.md");
+    let page = include_str!("../../../docs/reference/epcis.md");
     let rows = page.lines().filter_map(|line| line.strip_prefix("- `")?.split_once(": "));
     rows.map(|(labels, _)| labels.replace('`', "")).filter(|labels| labels.contains(" /")).collect()
 });

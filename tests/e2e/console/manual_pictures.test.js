@@ -43,7 +43,7 @@ const PICTURES = {
 
 for (const [language, locale, name, number] of LANGUAGES) {
   test(`the manual shows each picture: ${language}`, async (t) => {
-    const manual = readFileSync(`../../docs/hospital.${language}.md`, "utf8");
+    const manual = readFileSync(`../../docs/${language}/pharmacy/console.md`, "utf8");
     for (const [picture, [role, path, prepare]] of Object.entries(PICTURES)) {
       const page = await openConsole(t, browser, node, role, { path, locale, width: 1280, height: 800 });
       await prepare(page, name, number);
@@ -53,7 +53,7 @@ for (const [language, locale, name, number] of LANGUAGES) {
         await page.screenshot({ path: `../../docs/${file}`, caret: "initial" });
       }
       assert.ok(existsSync(`../../docs/${file}`), file);
-      assert.ok(manual.includes(`](${file})`), `the manual does not show ${file}`);
+      assert.ok(manual.includes(`](../../${file})`), `the manual does not show ${file}`);
     }
   });
 }

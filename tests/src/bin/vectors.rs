@@ -1,5 +1,5 @@
 //! Writes the shared vectors into the directory given as the first argument. With `--examples`, prints the worked
-//! examples of `docs/format.md` instead.
+//! examples of `docs/reference/format.md` instead.
 
 use std::{path::PathBuf, process::ExitCode};
 

@@ -1,5 +1,5 @@
 /**
- * The records of the verifier. Their types are generated from `core/src/plain`, and named as in `docs/format.md`.
+ * The records of the verifier. Their types are generated from `core/src/plain`, and named as in `docs/reference/format.md`.
  *
  * Times and ages are a `bigint` in ms, times since 1970 UTC. Days are counted from 1970-01-01.
  */

@@ -52,7 +52,7 @@ pub(crate) const PROJECT: Area = &[
     ".prettierignore",
     "CONTRIBUTING.md",
     "SECURITY.md",
-    "docs/benchmarks.md",
+    "docs/reference/benchmarks.md",
     "docs/pictures/peers.svg",
     "xtask/src/install.rs",
     "xtask/src/release.rs",
@@ -81,10 +81,10 @@ pub(crate) const AREAS: &[Area] = &[
 
 /// Files inside an area that other areas' code reads. Every suite depends on them.
 const SHARED: Area = &[
-    "docs/client.md",
-    "docs/epcis.md",
-    "docs/events.md",
-    "docs/format.md",
+    "docs/reference/client.md",
+    "docs/reference/epcis.md",
+    "docs/reference/events.md",
+    "docs/reference/format.md",
     "node-full/messages/",
     "node-full/lists/tests/files/",
 ];

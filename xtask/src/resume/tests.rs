@@ -52,10 +52,10 @@ fn a_test_invalidates_only_itself_unless_others_can_use_it() {
 
 #[test]
 fn a_document_invalidates_the_tests_that_read_it() {
-    check("docs/hospital.zh.md", &["tests", "web/console/manual_pictures.test.js"], &[LOGIN, "system/orders"]);
-    check("docs/scenario.en.md", &["system/scenario"], &["system/orders"]);
-    check("docs/embed.zh.md", &["web/shop.test.js"], &[]);
-    check("docs/epcis.md", &["system/epcis"], &[]);
+    check("docs/zh/pharmacy/console.md", &["tests", "web/console/manual_pictures.test.js"], &[LOGIN, "system/orders"]);
+    check("docs/en/pharmacy/scenario.md", &["system/scenario"], &["system/orders"]);
+    check("docs/zh/library/shop.md", &["web/shop.test.js"], &[]);
+    check("docs/reference/epcis.md", &["system/epcis"], &[]);
 }
 
 #[test]

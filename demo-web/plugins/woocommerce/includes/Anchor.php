@@ -4,7 +4,7 @@ declare(strict_types=1);
 
 namespace MedProof;
 
-/** An anchor (trust file). This class reads its dates; it verifies no signature. The layout is in MedProof's docs/format.md, section 4. */
+/** An anchor (trust file). This class reads its dates; it verifies no signature. The layout is in MedProof's docs/reference/format.md, section 4. */
 final class Anchor
 {
     private const PRELUDE = "MPRF\x03\x00\x01";

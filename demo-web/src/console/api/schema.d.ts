@@ -6347,7 +6347,7 @@ export interface components {
             previous_expiry?: string | null;
             /**
              * Format: uint8
-             * @description The reason, numbered for each kind in `docs/events.md`.
+             * @description The reason, numbered for each kind in `docs/reference/events.md`.
              */
             reason?: number | null;
             /**
@@ -6859,7 +6859,7 @@ export interface components {
             columns: number;
             /** @description The hash of a picture's file. */
             file: string | null;
-            /** @description The kind, as listed in `docs/leaflet-format.md`. */
+            /** @description The kind, as listed in `docs/reference/leaflet-format.md`. */
             kind: string;
             /**
              * Format: uint8
@@ -7012,7 +7012,7 @@ export interface components {
             index: number;
             /**
              * Format: uint16
-             * @description The event's kind, as numbered in `docs/events.md`.
+             * @description The event's kind, as numbered in `docs/reference/events.md`.
              */
             kind: number;
             /** @description The kind's name. */
@@ -7758,7 +7758,7 @@ export interface components {
             day: string;
             /**
              * Format: uint16
-             * @description The event's kind, as numbered in `docs/events.md`.
+             * @description The event's kind, as numbered in `docs/reference/events.md`.
              */
             kind: number;
             /** @description The kind's name. */
@@ -8626,7 +8626,7 @@ export interface components {
             /**
              * Format: uint8
              * @description The numeric reason code for a quarantine, a lock or the lifting of a restriction. The codes are listed in
-             *     `docs/events.md`.
+             *     `docs/reference/events.md`.
              * @default 0
              */
             reason?: number;
@@ -11611,7 +11611,7 @@ export interface components {
             index: number;
             /**
              * Format: uint16
-             * @description The event's kind, as numbered in `docs/events.md`.
+             * @description The event's kind, as numbered in `docs/reference/events.md`.
              */
             kind: number;
             /** @description The kind's name. */

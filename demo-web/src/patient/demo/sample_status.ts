@@ -5,7 +5,7 @@ import type { App } from "../app.js";
 /** A buyer's answer needs no further question, so one press gives a final answer. */
 export const PURPOSE: Purpose = "buyer";
 
-/** Verifies the samples with one proof. `lotState` is that of the last sample, numbered as in `docs/events.md`. */
+/** Verifies the samples with one proof. `lotState` is that of the last sample, numbered as in `docs/reference/events.md`. */
 export async function checkSamples(
   { check }: App,
   scans: string[],

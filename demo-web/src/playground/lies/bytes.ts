@@ -1,4 +1,4 @@
-// What forging needs: bytes put together, and hashes as `docs/format.md` has them.
+// What forging needs: bytes put together, and hashes as `docs/reference/format.md` has them.
 
 import { sha256 } from "./sha256.js";
 

@@ -60,7 +60,7 @@ function statesOf(message: Message) {
   return (["product", "lot", "pack", "unit", "retired"] as const).flatMap((group) => fieldsOf(message, group, "state"));
 }
 
-/** Where the pack's record must lie (`docs/format.md`, section 5). */
+/** Where the pack's record must lie (`docs/reference/format.md`, section 5). */
 function packPath(message: Message): Uint8Array {
   const chain = fieldOf(message, "header", "chain").bytes;
   // The first byte says what is asked about: a pack.

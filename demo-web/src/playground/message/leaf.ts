@@ -13,7 +13,7 @@ const lotReference: Part = ["lotReference", 28];
 const productDetails: Part[] = [["infoHash", 32], ["randomSerials", 1, "number"], limits];
 const lot: Part = ["lot", (cursor) => 1 + cursor.peek(), "text"];
 
-/** The fields of each type of leaf (`docs/format.md`, section 5), and what the record is called. */
+/** The fields of each type of leaf (`docs/reference/format.md`, section 5), and what the record is called. */
 const LEAVES: Record<number, [GroupName, Part[]]> = {
   1: ["product", [state, ["issuer", 4, "number"], ...productDetails]],
   2: ["alias", [["otherCode", (cursor) => 2 + cursor.peek(1), "text"]]],

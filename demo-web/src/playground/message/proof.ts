@@ -3,7 +3,7 @@ import { type StateProof, stateProof } from "./state.js";
 import type { FieldName } from "../words/fields/en.js";
 
 /**
- * A proof as a map of its bytes, by `docs/format.md`: for people to look at, and to forge.
+ * A proof as a map of its bytes, by `docs/reference/format.md`: for people to look at, and to forge.
  *
  * No verdict comes from here. What does not fit the format is thrown out, and the rest is believed.
  */

@@ -11,7 +11,7 @@ export interface End {
   value: Uint8Array;
 }
 
-/** A state proof (`docs/format.md`, section 6). A sibling that is not spelled out is empty. */
+/** A state proof (`docs/reference/format.md`, section 6). A sibling that is not spelled out is empty. */
 export interface StateProof {
   ends: End[];
   siblings: (Uint8Array | null)[];

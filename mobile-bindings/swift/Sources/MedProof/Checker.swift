@@ -50,7 +50,7 @@ public struct LeafletOutcome: Sendable {
     public let alerts: LeafletAlerts?
 }
 
-/// Checks scans against nodes of which it believes none (`docs/client.md`).
+/// Checks scans against nodes of which it believes none (`docs/reference/client.md`).
 ///
 /// A memory that cannot be read is an error; to begin anew from the anchor instead would forget the newest
 /// header and a fork. One checker, and one process, for each memory.

@@ -2,7 +2,7 @@ import Foundation
 import MedProof
 import XCTest
 
-/// The code in `docs/ios.en.md` and `docs/ios.zh.md`. The stage `swift-consumer` runs the package for Linux.
+/// The code in `docs/en/library/ios.md` and `docs/zh/library/ios.md`. The stage `swift-consumer` runs the package for Linux.
 final class DocumentedTests: XCTestCase {
     func testBothManualsShowTheCompiledCode() throws {
         let english = try blocks("en")
@@ -13,7 +13,7 @@ final class DocumentedTests: XCTestCase {
     }
 
     private func blocks(_ language: String) throws -> [String] {
-        let page = try String(contentsOf: Vectors.checkout.appendingPathComponent("docs/ios.\(language).md"), encoding: .utf8)
+        let page = try String(contentsOf: Vectors.checkout.appendingPathComponent("docs/\(language)/library/ios.md"), encoding: .utf8)
         return page.components(separatedBy: "```swift").dropFirst().map { $0.components(separatedBy: "```")[0] }
     }
 }

@@ -2,7 +2,7 @@ import Foundation
 import MedProof
 import XCTest
 
-/// Every outcome by an honest node, and every behaviour of the scripted lying node (`docs/client.md`).
+/// Every outcome by an honest node, and every behaviour of the scripted lying node (`docs/reference/client.md`).
 final class LiarTests: XCTestCase {
     private var world = JSON.null
     private let process = Process()

@@ -1,4 +1,4 @@
-//! The ledger events that an EPCIS event maps to, modelled on the event bodies in `docs/events.md` section 3.
+//! The ledger events that an EPCIS event maps to, modelled on the event bodies in `docs/reference/events.md` section 3.
 
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use std::num::NonZeroU16;
@@ -100,7 +100,7 @@ pub struct TemperatureReading {
     pub highest_decicelsius: i16,
 }
 
-/// The ledger event kinds that an EPCIS event can map to (`docs/events.md` section 3).
+/// The ledger event kinds that an EPCIS event can map to (`docs/reference/events.md` section 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 #[repr(u16)]

@@ -1,5 +1,5 @@
-//! Maps an EPCIS event to ledger events, or explains why it is stored without changing the ledger (`docs/events.md`
-//! section 10).
+//! Maps an EPCIS event to ledger events, or explains why it is stored without changing the ledger
+//! (`docs/reference/events.md` section 10).
 //!
 //! The result is a list of proposed ledger events ([`LedgerIntent`]), which the ledger's rules still have to accept. If they
 //! refuse one, the EPCIS event is only stored, together with the refusal code.

@@ -1,4 +1,4 @@
-//! The table that maps EPCIS events to ledger events, from `docs/events.md` section 10.
+//! The table that maps EPCIS events to ledger events, from `docs/reference/events.md` section 10.
 //!
 //! The first matching row applies. An event that matches no row is stored without changing the ledger.
 
@@ -341,7 +341,7 @@ mod tests {
         if words.is_empty() { "*".into() } else { words.join(", ") }
     }
 
-    /// Formats a row like the first four columns of the table in `docs/events.md`.
+    /// Formats a row like the first four columns of the table in `docs/reference/events.md`.
     fn format_row(row: &MappingRow) -> String {
         let is_moved = !matches!(row.effect, MappedAction::Aggregate(_));
         let types = joined(row.types.iter().map(|kind| {
@@ -389,7 +389,7 @@ mod tests {
 
     #[test]
     fn table_matches_the_documentation() {
-        let page = include_str!("../../../../docs/events.md");
+        let page = include_str!("../../../../docs/reference/events.md");
         let section = page.split("\n## 10. ").nth(1).and_then(|rest| rest.split("\n## ").next()).unwrap_or_default();
         let mut lines = section.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
         for row in TABLE {

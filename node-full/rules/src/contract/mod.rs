@@ -1,5 +1,5 @@
-//! Ledger contracts (`docs/events.md` section 3): the events that run them, their state, and the interface to the
-//! engine.
+//! Ledger contracts (`docs/reference/events.md` section 3): the events that run them, their state, and the interface to
+//! the engine.
 //!
 //! The executor runs a member's contracts after the built-in rule of an event. This crate contains no engine; the node
 //! passes one in as a [`ContractRunner`].

@@ -1,4 +1,4 @@
-//! Event kind 1200: temperature readings (`docs/events.md` section 7).
+//! Event kind 1200: temperature readings (`docs/reference/events.md` section 7).
 
 use crate::{
     body::{

@@ -1,5 +1,5 @@
 //! Events that pack items into logistic units (aggregation) and take them out again (disaggregation). See
-//! `docs/events.md` section 5.
+//! `docs/reference/events.md` section 5.
 
 use crate::{
     body::{

@@ -1,4 +1,4 @@
-//! Keeps the safety list (`docs/safety-list.md`, rules version 5).
+//! Keeps the safety list (`docs/reference/safety-list.md`, rules version 5).
 //!
 //! An entry is active while the leaf of its lot or product shows the measure, or while a member supports it with a letter.
 

@@ -1,4 +1,4 @@
-//! The state table for lots (`docs/events.md` section 6.3).
+//! The state table for lots (`docs/reference/events.md` section 6.3).
 
 use super::{StateTransition, cells::*, find};
 use medproof_core::leaf::State;

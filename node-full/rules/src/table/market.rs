@@ -1,4 +1,4 @@
-//! The effect of lot state, product state and expiry on pack events (`docs/events.md` section 6.5).
+//! The effect of lot state, product state and expiry on pack events (`docs/reference/events.md` section 6.5).
 
 use super::ItemColumn;
 

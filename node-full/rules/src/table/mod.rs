@@ -1,4 +1,4 @@
-//! The state tables of `docs/events.md` section 6, transcribed cell by cell.
+//! The state tables of `docs/reference/events.md` section 6, transcribed cell by cell.
 
 mod lot;
 mod market;
@@ -17,7 +17,7 @@ pub use unit::{UNIT, unit_cell};
 use medproof_core::leaf::State;
 
 /// A state table entry: the result of an action in a given state. Each variant's description starts with its notation
-/// in `docs/events.md`.
+/// in `docs/reference/events.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum StateTransition {
@@ -48,7 +48,7 @@ pub enum StateTransition {
 }
 
 impl StateTransition {
-    /// Returns the cell's notation in `docs/events.md`.
+    /// Returns the cell's notation in `docs/reference/events.md`.
     pub fn notation(self) -> String {
         match self {
             Self::Refused => "×".into(),

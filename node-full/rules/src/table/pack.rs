@@ -1,4 +1,4 @@
-//! The state table for packs (`docs/events.md` section 6.1).
+//! The state table for packs (`docs/reference/events.md` section 6.1).
 
 use super::{ItemColumn, StateTransition, cells::*, find};
 use medproof_core::leaf::State;

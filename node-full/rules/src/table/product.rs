@@ -1,4 +1,4 @@
-//! The state table for products (`docs/events.md` section 6.4).
+//! The state table for products (`docs/reference/events.md` section 6.4).
 
 use super::{StateTransition, cells::*, find};
 use medproof_core::leaf::State;

@@ -1,4 +1,5 @@
-//! The state table for logistic units (`docs/events.md` section 6.2). Each generation of a unit has its own state.
+//! The state table for logistic units (`docs/reference/events.md` section 6.2). Each generation of a unit has its own
+//! state.
 
 use super::{ItemColumn, StateTransition, cells::*, find};
 use medproof_core::leaf::State;

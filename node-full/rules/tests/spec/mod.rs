@@ -1,4 +1,4 @@
-//! A parser for the headings and tables of `docs/events.md`.
+//! A parser for the headings and tables of `docs/reference/events.md`.
 
 #![allow(
     dead_code,
@@ -12,9 +12,9 @@
 use medproof_core::leaf::State;
 use medproof_rules::table::ItemColumn;
 
-/// Returns the full text of `docs/events.md`.
+/// Returns the full text of `docs/reference/events.md`.
 pub fn text() -> String {
-    std::fs::read_to_string("../../docs/events.md").expect("the page")
+    std::fs::read_to_string("../../docs/reference/events.md").expect("the page")
 }
 
 /// Returns the text under the heading that starts with `heading`, up to the next heading of any level.

@@ -1,4 +1,4 @@
-//! Roles, purposes and permissions. `docs/access.md` lists them for each endpoint.
+//! Roles, purposes and permissions. `docs/reference/access.md` lists them for each endpoint.
 //!
 //! Public endpoints allow every request. Other endpoints list the staff roles, purposes and member roles that they
 //! allow. The token must have a listed staff role and a listed purpose. The caller's member organization must have a

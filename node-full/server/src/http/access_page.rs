@@ -1,4 +1,4 @@
-//! Renders `docs/access.md` from the endpoint declarations.
+//! Renders `docs/reference/access.md` from the endpoint declarations.
 
 use super::ENDPOINTS;
 use crate::access::{AccessPolicy, Endpoint, RateLimitClass, role_name};
@@ -93,7 +93,7 @@ A token or API key needs one of the endpoint's *staff roles* and one of its *pur
 | `PATRQT` | a patient's request for their own data |
 
 The *rate limit* column names the quota of requests per minute. Quotas apply per token, or per address for requests without
-a token. [Running a node](operate.en.md#configuration) lists the numbers (`api.limits`). Wrong passwords and refused requests
+a token. [Configuration](../en/operating/configuration.md) lists the numbers (`api.limits`). Wrong passwords and refused requests
 have separate, smaller quotas. The quota `photo` is a quarter of `report`.
 
 ## Without a token
@@ -117,11 +117,14 @@ mod tests {
 
     #[test]
     fn committed_page_matches_table() {
-        let path = "../../docs/access.md";
+        let path = "../../docs/reference/access.md";
         if env::var_os("MEDPROOF_WRITE_PAGES").is_some() {
             fs::write(path, render_access_page()).expect("written");
         }
-        let page = fs::read_to_string(path).expect("docs/access.md");
-        assert!(page == render_access_page(), "docs/access.md is out of date: MEDPROOF_WRITE_PAGES=1 updates it");
+        let page = fs::read_to_string(path).expect("docs/reference/access.md");
+        assert!(
+            page == render_access_page(),
+            "docs/reference/access.md is out of date: MEDPROOF_WRITE_PAGES=1 updates it"
+        );
     }
 }

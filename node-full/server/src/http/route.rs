@@ -89,7 +89,7 @@ impl Route {
         }
     }
 
-    /// Sets the one-line summary for `/openapi.json` and `docs/access.md`.
+    /// Sets the one-line summary for `/openapi.json` and `docs/reference/access.md`.
     pub(crate) const fn summary(mut self, summary: &'static str) -> Self {
         self.endpoint.about = summary;
         self

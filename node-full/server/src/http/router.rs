@@ -1,6 +1,7 @@
 //! All endpoints, collected from the `routes` module of each feature.
 //!
-//! The router, the permission lookup, `/openapi.json` and `docs/access.md` are all built from these declarations.
+//! The router, the permission lookup, `/openapi.json` and `docs/reference/access.md` are all built from these
+//! declarations.
 
 use super::{SharedState, handler::BoundHandler, params::RoleParams, query, route::Route};
 use crate::access::{Endpoint, HttpMethod};

@@ -312,6 +312,6 @@ const WARD: &str = "10000000000042";
 const TO_WARD: usize = 20;
 /// The number of packs lost in transit.
 const LOST: usize = 2;
-/// The quarantine reason code for a problem with documents, from `docs/events.md`.
+/// The quarantine reason code for a problem with documents, from `docs/reference/events.md`.
 const REASON_DOCUMENTS: &str = "4";
 const REASON_WRONG_GOODS: &str = "1";

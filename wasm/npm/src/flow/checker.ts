@@ -45,7 +45,7 @@ export interface LeafletOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Answers scans by the steps of `docs/client.md`. The verifier decides what to request and which response counts. */
+/** Answers scans by the steps of `docs/reference/client.md`. The verifier decides what to request and which response counts. */
 export class Checker {
   readonly #environment: Environment;
   readonly #lookup: LookupPolicy;

@@ -1,5 +1,5 @@
 /**
- * The network flow of `docs/client.md`: ask nodes, believe none of them, store what is trusted, then answer.
+ * The network flow of `docs/reference/client.md`: ask nodes, believe none of them, store what is trusted, then answer.
  */
 
 export { Checker, type LeafletOptions, type Options } from "./checker.js";

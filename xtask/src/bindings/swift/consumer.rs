@@ -20,7 +20,7 @@ pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
 }
 
 fn follow_manual(folder: &Path) -> Result<String> {
-    let manual = fs::read_to_string(paths::root().join("docs/ios.en.md"))?;
+    let manual = fs::read_to_string(paths::root().join("docs/en/library/ios.md"))?;
     let [.., manifest, program] = swift_blocks(&manual)[..] else { return Err("the manual shows no package".into()) };
     sources::assemble_in(&folder.join("medproof/mobile-bindings"))?;
     let node = DemoNode::start()?;

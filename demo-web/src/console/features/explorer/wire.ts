@@ -1,4 +1,4 @@
-// The parts of docs/format.md that tie the explorer's JSON to signed bytes.
+// The parts of docs/reference/format.md that tie the explorer's JSON to signed bytes.
 
 /** A block header. Hashes are hexadecimal. */
 export interface Header {

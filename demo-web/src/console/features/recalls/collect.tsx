@@ -109,5 +109,5 @@ function comparePack(recall: Recall, { reading, verdict }: ScannedItem, chosenLo
 
 const TONES: Record<Match, Tone> = { matches: "info", mixed: "warning", differs: "neutral", unchecked: "warning" };
 
-/** The reason for a return, as numbered in docs/events.md. */
+/** The reason for a return, as numbered in docs/reference/events.md. */
 const RETURN_FOR_RECALL = 2;

@@ -73,7 +73,7 @@ pub struct LeafletPreview {
 /// An element of a leaflet's text. It has the same shape as the verifier's `LeafletNode`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct LeafletElement {
-    /// The kind, as listed in `docs/leaflet-format.md`.
+    /// The kind, as listed in `docs/reference/leaflet-format.md`.
     pub kind: String,
     /// The text, a picture's description, or a list item's marker.
     pub text: String,

@@ -246,7 +246,7 @@ pub struct HistoryEntry {
     /// The number of units that the caller's member took from the pack or put back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub amount: Option<u16>,
-    /// The reason, numbered for each kind in `docs/events.md`.
+    /// The reason, numbered for each kind in `docs/reference/events.md`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<u8>,
     /// The reason that the caller's member gave for a release or unlock.

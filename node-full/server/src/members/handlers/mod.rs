@@ -1,8 +1,8 @@
 //! Handlers that admit and suspend members, change their roles, and register, rotate or revoke their keys.
 //!
 //! Changes to regulators, and irreversible changes to other members, need the validators' approval (see the member and
-//! key events in `docs/events.md`). With the query `approval=request`, an endpoint changes nothing and returns an
-//! approval request for the validators to sign.
+//! key events in `docs/reference/events.md`). With the query `approval=request`, an endpoint changes nothing and
+//! returns an approval request for the validators to sign.
 
 pub(crate) mod approval;
 

@@ -99,7 +99,7 @@ export const MESSAGES = defineMessages({
   collectSubmit: ["Mark as collected", "确认下架"],
 });
 
-/** The ledger's reasons for destroying packs, numbered from 1 (docs/events.md). */
+/** The ledger's reasons for destroying packs, numbered from 1 (docs/reference/events.md). */
 export const WRITE_OFF_REASONS: Text[] = [
   ["Expired", "过期"],
   ["Damaged", "破损"],

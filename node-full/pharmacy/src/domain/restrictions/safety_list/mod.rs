@@ -1,5 +1,5 @@
-//! The node's work for the safety list (`docs/safety-list.md`). It is derived from the ledger's state, so it resumes after
-//! a crash.
+//! The node's work for the safety list (`docs/reference/safety-list.md`). It is derived from the ledger's state, so it
+//! resumes after a crash.
 
 mod changes;
 mod findings;

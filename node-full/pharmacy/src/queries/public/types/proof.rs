@@ -62,7 +62,7 @@ pub struct ProofBundleSummary {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "LogEntryView")]
 pub struct PublicLogEntry {
-    /// The event's kind, as numbered in `docs/events.md`.
+    /// The event's kind, as numbered in `docs/reference/events.md`.
     pub kind: u16,
     /// The kind's name.
     pub name: String,

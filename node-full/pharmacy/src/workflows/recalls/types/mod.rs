@@ -30,7 +30,7 @@ pub struct NewRestriction {
     #[serde(default = "patients")]
     pub depth: u8,
     /// The numeric reason code for a quarantine, a lock or the lifting of a restriction. The codes are listed in
-    /// `docs/events.md`.
+    /// `docs/reference/events.md`.
     #[serde(default)]
     pub reason: u8,
     /// The public cause of the recall: 1 quality, 2 contaminated, 3 wrong contents, 4 wrong label, 5 damaged pack, 6

@@ -50,7 +50,7 @@ class LeafletOutcome(val leaflet: Leaflet, val node: String?, val proof: ByteArr
 }
 
 /**
- * Checks scans against nodes of which it believes none (`docs/client.md`).
+ * Checks scans against nodes of which it believes none (`docs/reference/client.md`).
  *
  * It blocks while it waits for the network: call it off the main thread. A memory that cannot be read is
  * an error; to begin anew from the anchor instead would forget the newest header and a fork. One checker,

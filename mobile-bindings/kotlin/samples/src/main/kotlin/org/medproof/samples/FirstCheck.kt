@@ -12,7 +12,7 @@ import org.medproof.Tone
 import java.io.File
 import java.io.InputStream
 
-/** The check of `docs/android.en.md`, as it stands there. An Android activity has `assets` and `noBackupFilesDir`. */
+/** The check of `docs/en/library/android.md`, as it stands there. An Android activity has `assets` and `noBackupFilesDir`. */
 suspend fun firstAnswer(assets: Assets, noBackupFilesDir: File, scan: String, show: (Tone, String, List<String>) -> Unit) {
     val medproof = MedProof.connect(
         anchor = assets.open("chain.mpanchor").readBytes(),

@@ -30,7 +30,7 @@ import kotlin.test.assertNotNull
 import kotlin.test.assertNull
 import kotlin.test.assertTrue
 
-/** Every outcome by an honest node, and every behaviour of the scripted lying node (`docs/client.md`). */
+/** Every outcome by an honest node, and every behaviour of the scripted lying node (`docs/reference/client.md`). */
 class LiarTest {
     private val folder = createTempDirectory().toFile()
     private lateinit var process: Process
