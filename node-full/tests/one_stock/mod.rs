@@ -31,6 +31,7 @@ mod prescription_terms;
 mod prescriptions;
 mod private_documents;
 mod public_recalls;
+mod recall_ending;
 mod receipts;
 mod removals;
 mod reported_serials;

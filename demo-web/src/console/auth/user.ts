@@ -44,3 +44,7 @@ export function useUser(): User {
   if (!user) throw new Error("no user is logged in");
   return user;
 }
+
+/** Returns true if the user may act as the regulator, which needs that role for the user and for the member. */
+export const actsAsRegulator = ({ roles, member_roles }: User): boolean =>
+  roles.includes("regulator") && member_roles.includes("regulator");

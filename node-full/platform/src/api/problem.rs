@@ -68,6 +68,12 @@ impl Problem {
         self.with(CAUSE_PHRASE, cause)
     }
 
+    /// Like [`Self::because`], with several phrases.
+    #[must_use]
+    pub fn because_of_all(self, causes: &[&'static str]) -> Self {
+        self.with(CAUSE_PHRASE, causes.join(" "))
+    }
+
     /// Replaces the default `next` text with the phrase `advice`.
     #[must_use]
     pub fn advise(self, advice: &'static str) -> Self {
@@ -162,8 +168,8 @@ impl Problem {
         let mut message = messages::render(self.code(), &self.values, language);
         let values: Vec<_> = self.values.iter().map(|(name, value)| (name.as_str(), value as &dyn Display)).collect();
         for (name, text) in [(CAUSE_PHRASE, &mut message.detail), (ADVICE_PHRASE, &mut message.next)] {
-            if let Some(key) = self.values.get(name) {
-                *text = phrase(key, &values, language);
+            if let Some(keys) = self.values.get(name) {
+                *text = Vec::from_iter(keys.split(' ').map(|key| phrase(key, &values, language))).join(" ");
             }
         }
         if self.known() == Some(Code::RequestParameter) && self.extra.contains_key("is_confirmable") {

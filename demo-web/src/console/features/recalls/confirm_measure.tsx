@@ -3,6 +3,7 @@ import { Alert, App } from "antd";
 import type { ReactNode } from "react";
 import { api, body, hasWarning, type Schema } from "../../api/client.js";
 import { useMedicineNames } from "../../api/queries.js";
+import { actsAsRegulator, useUser } from "../../auth/user.js";
 import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { formatNumber } from "../../i18n/format.js";
@@ -47,10 +48,13 @@ export function ConfirmMeasure({
   const [t, words] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES)];
   const letters = useMessages(LETTERS);
   const { message } = App.useApp();
+  const user = useUser();
   const { scope, isOnLedger, choice, severity = 0, cause = 0, reason = 0 } = draft;
   const [nameOf, causeOf] = [useMedicineNames([scope.product]), useCauseNames()];
   const submit = async (): Promise<void> => {
     const { data, response } = await api.POST("/v1/recalls", {
+      // Otherwise a regulator that is a hospital too would act as the hospital.
+      params: { query: CHOICE_LABELS[choice] !== "hold" && actsAsRegulator(user) ? { as: "regulator" } : {} },
       body: { ...scope, measure: choice, severity, cause, reason },
     });
     void (data?.cause_recorded === false ? message.warning(t("causeLost")) : message.success(t("recorded")));

@@ -18,6 +18,7 @@ import { hasUnlisted, isAffected, summarise, summariseOwn, type Summary } from "
 import { kindName, KindTag, rowMedicine, useCauseNames } from "./labels.js";
 import { allowedKinds } from "./letters/api.js";
 import { LetterList, OpenLetters } from "./letters/letter_list.js";
+import { MESSAGES as LETTERS } from "./letters/messages.js";
 import { NewLetterButton } from "./letters/new_letter.js";
 import { ListedNotices } from "./listed.js";
 import { MESSAGES } from "./messages.js";
@@ -87,6 +88,7 @@ function InForce({ isOwn }: { isOwn: boolean }): ReactNode {
 
 function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const letters = useMessages(LETTERS);
   const [user, language, causeOf] = [useUser(), useLanguage(), useCauseNames()];
   const summaryOf = ({ progress }: RecallRow): Summary | undefined =>
     progress && (isOwn ? summariseOwn(progress, user.member) : summarise(progress.holders));
@@ -136,9 +138,10 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
         {
           title: t("kind"),
           value: ({ state, recall }) => kindName(t, state, recall?.order?.severity),
-          render: ({ state, recall, isIncomplete }) => (
+          render: ({ state, recall, progress, isIncomplete }) => (
             <>
               <KindTag state={state} severity={recall?.order?.severity} />{" "}
+              {progress?.closed_ms && <span className="secondary">{letters("status.closed")}</span>}
               {isIncomplete && <StatusTag tone="warning">{t("notLoaded")}</StatusTag>}
             </>
           ),

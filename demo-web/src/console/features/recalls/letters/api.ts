@@ -1,7 +1,7 @@
 // Recall letters: their requests, and who may work on them.
 
 import { api, body, type Schema } from "../../../api/client.js";
-import type { User } from "../../../auth/user.js";
+import { actsAsRegulator, type User } from "../../../auth/user.js";
 
 export type Letter = Schema<"RecallLetter">;
 export type LetterDetails = Schema<"LetterDetails">;
@@ -41,8 +41,10 @@ export function allowedKinds(user: User): Letter["kind"][] {
 }
 
 /** Returns true if the letter is in force and the user may change it. */
-export const mayChange = (user: User, { kind, status, is_received }: Letter): boolean =>
-  status !== "lifted" && allowedKinds(user).includes(is_received ? "notice" : kind);
+export const mayChange = (user: User, { kind, status, is_received, is_by_regulator }: Letter): boolean =>
+  status !== "lifted" &&
+  allowedKinds(user).includes(is_received ? "notice" : kind) &&
+  (is_received || !is_by_regulator || actsAsRegulator(user));
 
 /** Returns the state that a letter gives its goods. */
 export const stateOf = ({ kind }: Pick<Letter, "kind">): string => (kind === "withdrawal" ? "withdrawn" : "recalled");

@@ -109,7 +109,10 @@ impl<'a> Viewer<'a> {
             let (product, lot) = (product_text(product), lot.map(|lot| lot.as_str().to_owned()));
             let depth = RecallDepth::Patients as u8;
             let request = NewRestriction { measure, product, lot, severity: 0, depth, reason: 0, cause: 0 };
-            if is_accepted(request.act().and_then(|act| self.call.check(self.submitter.node, act)))? {
+            // A regulator that is a hospital too would otherwise be offered recalls of its own products only.
+            let is_recall = matches!(measure, RestrictionAction::Recall | RestrictionAction::Withdraw);
+            let call = MemberRequest { role: (is_recall && self.is_regulator).then_some("regulator"), ..self.call };
+            if is_accepted(request.act().and_then(|act| call.check(self.submitter.node, act)))? {
                 allowed.push(measure);
             }
         }

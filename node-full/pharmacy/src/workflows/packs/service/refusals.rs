@@ -3,7 +3,7 @@
 use super::{PackAction, entry::ParsedItem};
 use crate::domain::{
     action::ActionParams,
-    restrictions::handed_over,
+    restrictions::{handed_over, types::HoldReason},
     suspects::{
         service as suspects,
         service::{Incident, Inspector, Sighting},
@@ -108,6 +108,12 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
 
     fn incident(&self, inspector: &Inspector<'_>, entry: &ParsedItem) -> Result<Option<Incident>> {
         let (Some(problem), Ok((item, reading))) = (&entry.problem, &entry.read) else { return Ok(None) };
+        // A recall letter quarantines its packs before staff collect them, so that is no repeated action.
+        let is_collecting =
+            matches!(self.params.reason(Some), Ok(Some(it)) if it == HoldReason::Recall.to_ledger() as u8);
+        if is_collecting && problem.known() == Some(Rule::HoldAlready.into()) {
+            return Ok(None);
+        }
         if let ItemReference::Pack(pack) = item {
             let sighting = Sighting::scanned(&inspector.index, pack, reading)?;
             if inspector.is_unrecorded(&sighting)? {

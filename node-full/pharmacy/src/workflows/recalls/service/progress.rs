@@ -83,7 +83,7 @@ pub fn complete(
     }
     if own.completed_ms.is_none() {
         if !request.confirmed {
-            require_no_gaps(std::slice::from_ref(&own))?;
+            require_no_gaps(std::slice::from_ref(&own), (0, 0))?;
         }
         let completion = (node.clock().now().0, responses::open_calls(&own));
         node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;
@@ -107,32 +107,42 @@ pub async fn close(
             // A holder may have found stock or a patient since its declaration was fetched.
             let silent = recall.fetch_all(node).await?;
             let holders = read()?.holders;
-            let open = holders.iter().filter(|it| it.completed_ms.is_none()).count();
-            if open > 0 {
-                return Err(unconfirmed("invalid.recall-unfinished").with("count", open));
-            }
-            if silent > 0 {
-                return Err(unconfirmed("invalid.recall-silent").with("count", silent));
-            }
-            require_no_gaps(&holders)?;
+            require_no_gaps(&holders, (holders.iter().filter(|it| it.completed_ms.is_none()).count(), silent))?;
         }
         call.submit(submitter, Act::RecallClose(RecallClose { product: product.clone(), lot: lot.clone() })).await?;
     }
     read()
 }
 
-/// Asks for a confirmation if a batch is disputed, patients have not been reached, or packs are outside the network.
-fn require_no_gaps(holders: &[HolderProgress]) -> Result<(), Problem> {
-    if let Some(lot) = holders.iter().find_map(|it| it.disputed_lots.first()) {
-        return Err(unconfirmed("invalid.recall-disputed").with("value", lot));
+/// Asks for a confirmation if anything is left to do, and names all that it would waive. `unfinished` holders have not
+/// declared their work complete, and `silent` ones have not answered.
+fn require_no_gaps(holders: &[HolderProgress], (unfinished, silent): (usize, usize)) -> Result<(), Problem> {
+    let disputed = holders.iter().find_map(|it| it.disputed_lots.first());
+    let is_unreached =
+        holders.iter().filter_map(|it| it.patients).any(|it| it.reached < it.affected || it.is_incomplete());
+    let uncollected = holders.iter().filter_map(|it| Some(it.collection?.uncollected)).fold(0, u64::saturating_add);
+    let outside = holders.iter().filter_map(HolderProgress::outside).fold(0, u64::saturating_add);
+    let gaps = [
+        (is_unreached, "invalid.recall-unreached"),
+        (uncollected > 0, "invalid.recall-uncollected"),
+        (disputed.is_some(), "invalid.recall-disputed"),
+        (outside > 0, "invalid.recall-outside"),
+        (unfinished > 0, "invalid.recall-unfinished"),
+        (silent > 0, "invalid.recall-silent"),
+    ];
+    let causes = Vec::from_iter(gaps.into_iter().filter_map(|(is_open, cause)| is_open.then_some(cause)));
+    if causes.is_empty() {
+        return Ok(());
     }
-    if holders.iter().filter_map(|it| it.patients).any(|it| it.reached < it.affected || it.is_incomplete()) {
-        return Err(unconfirmed("invalid.recall-unreached"));
-    }
-    match holders.iter().filter_map(HolderProgress::outside).fold(0, u64::saturating_add) {
-        0 => Ok(()),
-        count => Err(unconfirmed("invalid.recall-outside").with("count", count)),
-    }
+    Err(invalid::parameter("confirmed")
+        .because_of_all(&causes)
+        .with("count", uncollected)
+        .with("value", disputed.map_or("", String::as_str))
+        .with("outside", outside)
+        .with("unfinished", unfinished)
+        .with("silent", silent)
+        .advise("advice.recall-confirm")
+        .extra("is_confirmable", true))
 }
 
 fn ordered(node: &Node, caller: &Caller, request: &RecallEnding) -> Result<OrderedRecall, Problem> {
@@ -144,8 +154,4 @@ fn ordered(node: &Node, caller: &Caller, request: &RecallEnding) -> Result<Order
     )?;
     OrderedRecall::find(node, &scope.target)?
         .ok_or_else(|| invalid::parameter("lot").because("invalid.recall-not-ordered"))
-}
-
-fn unconfirmed(cause: &'static str) -> Problem {
-    invalid::parameter("confirmed").because(cause).advise("advice.recall-confirm").extra("is_confirmable", true)
 }
