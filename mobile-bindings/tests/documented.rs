@@ -13,7 +13,7 @@ const KOTLIN: &[&str] = &[
 
 /// Pages, the language of their samples, and the files that have them. Swift's tests check its manual.
 const PAGES: [(&[&str], &str, &[&str]); 2] = [
-    (&["docs/en/library/android.md", "docs/zh/library/android.md", "README.md", "README.zh.md"], "kotlin", KOTLIN),
+    (&["docs/en/library/android.md", "docs/zh/library/android.md"], "kotlin", KOTLIN),
     (&["docs/en/library/python.md", "docs/zh/library/python.md"], "python", &["python/tests/documented.py"]),
 ];
 

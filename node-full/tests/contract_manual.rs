@@ -95,7 +95,9 @@ fn the_manual_leads_from_a_new_contract_to_a_refused_delivery() {
 #[test]
 fn both_pages_have_the_shipped_starter_and_the_same_commands() {
     let pages = [ENGLISH, CHINESE].map(read);
-    for page in &pages {
+    for (guide, reference) in pages.iter().zip(["docs/reference/contract-sdk.md", "docs/reference/contract-sdk.zh.md"])
+    {
+        let page = format!("{guide}{}", read(reference));
         let manifest = STARTER.manifest.replacen("starter", "min-expiry", 1);
         for (language, file) in [("rust", STARTER.code), ("toml", manifest.as_str()), ("toml", STARTER.tests)] {
             assert!(page.contains(&format!("```{language}\n{file}```")), "{file}");

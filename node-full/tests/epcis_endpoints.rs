@@ -12,8 +12,7 @@ use medproof_tests::{report, suites};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-const PAGE: &str =
-    concat!(include_str!("../../docs/reference/epcis.md"), include_str!("../../docs/en/operating/fhir.md"));
+const PAGE: &str = concat!(include_str!("../../docs/reference/epcis.md"), include_str!("../../docs/reference/fhir.md"));
 
 /// Returns each documented endpoint, such as `GET /events`, and whether the node implements it.
 fn documented_endpoints() -> BTreeMap<String, bool> {

@@ -101,6 +101,7 @@ curl() { command curl --silent --show-error --fail-with-body "$@"; }
 typed() {
     eval "$3" > said 2>&1 < /dev/null
     local code=$?
+    case "$3" in *"stock lines"* | *with-lot*) cat said >> transcript ;; *) touch transcript ;; esac
     case "$3" in
         *"patient add"*) cp said added ;;
         *"keys new"*) cp said keys ;;
@@ -144,11 +145,11 @@ pub(crate) fn commands(text: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// Builds one shell script from the commands of all pages and their setup steps. Returns the script and the count of
+/// Builds one shell script from the commands of `pages` and their setup steps. Returns the script and the count of
 /// commands in it.
-fn script(language: &str) -> (String, usize) {
-    let (mut script, mut count, mut before) = (PRELUDE.to_owned(), 0, SETUP_STEPS.to_vec());
-    for page in PAGES {
+fn script(language: &str, pages: &[&str], mut before: Vec<(&str, &str)>) -> (String, usize) {
+    let (mut script, mut count) = (PRELUDE.to_owned(), 0);
+    for page in pages {
         let name = page.replace('*', language);
         for (line, command) in commands(&read(&name)) {
             if let Some(at) = before.iter().position(|(start, _)| command.starts_with(start)) {
@@ -193,12 +194,20 @@ fn create_input_files(folder: &Path, language: &str) {
 }
 
 fn run_manual(language: &str) {
-    let (folder, (script, count)) = (tempfile::tempdir().expect("a folder"), script(language));
+    let (script, count) = script(language, &PAGES, SETUP_STEPS.to_vec());
+    run(&script, language);
+    assert!(count > 55, "{count}");
+    report::ran(&format!("commands of the manual ({language})"), count);
+}
+
+/// Runs a script in a new folder, and returns what its reports of stock and patients printed.
+fn run(script: &str, language: &str) -> String {
+    let folder = tempfile::tempdir().expect("a folder");
     create_input_files(folder.path(), language);
     let programs = Path::new(env!("CARGO_BIN_EXE_medproof")).parent().expect("a folder").display().to_string();
     let path = format!("{programs}:{}", std::env::var("PATH").expect("a path"));
     let mut bash = Command::new("bash");
-    bash.args(["-c", &script]).current_dir(folder.path()).env("PATH", path).env("LANG", "C.UTF-8");
+    bash.args(["-c", script]).current_dir(folder.path()).env("PATH", path).env("LANG", "C.UTF-8");
     bash.env("FREE_PORTS", [(); 5].map(|()| free_port().to_string()).join(" "));
     let output = bash.env_remove("MEDPROOF_DATA").output().expect("bash runs");
     assert!(
@@ -207,8 +216,19 @@ fn run_manual(language: &str) {
         String::from_utf8_lossy(&output.stdout),
         String::from_utf8_lossy(&output.stderr)
     );
-    assert!(count > 55, "{count}");
-    report::ran(&format!("commands of the manual ({language})"), count);
+    fs::read_to_string(folder.path().join("transcript")).expect("a transcript")
+}
+
+#[test]
+fn the_pharmacy_tutorial_ends_in_the_results_that_it_names() {
+    for language in ["en", "zh"] {
+        let start = Vec::from_iter(SETUP_STEPS.into_iter().filter(|(command, _)| *command == "medproof run"));
+        let (script, _) = script(language, &["docs/*/operating/README.md", "docs/*/pharmacy/README.md"], start);
+        let transcript = run(&script, language);
+        let page = read(&format!("docs/{language}/pharmacy/README.md"));
+        let results = Vec::from_iter(page.split("```").step_by(2).flat_map(|text| text.split('`').skip(1).step_by(2)));
+        assert!(results.len() == 2 && results.iter().all(|it| transcript.contains(it)), "{results:?} {transcript}");
+    }
 }
 
 #[test]

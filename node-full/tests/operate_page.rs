@@ -5,8 +5,8 @@
 use medproof_basics::config::Config;
 use std::collections::BTreeSet;
 
-const ENGLISH: &str = include_str!("../../docs/en/operating/configuration.md");
-const CHINESE: &str = include_str!("../../docs/zh/operating/configuration.md");
+const ENGLISH: &str = include_str!("../../docs/reference/settings.md");
+const CHINESE: &str = include_str!("../../docs/reference/settings.zh.md");
 
 /// Adds the dotted path of every field of a TOML table to `found`.
 fn fields(table: &toml::Table, prefix: &str, found: &mut BTreeSet<String>) {

@@ -129,11 +129,12 @@ test("after logging out of the console, a link leads back to the roles", TIMEOUT
   await page.context().close();
 });
 
-test("the links lead to the widget and the playground", TIMEOUT, async () => {
+test("the links lead to the manual, the widget and the playground", TIMEOUT, async () => {
   const page = await openStart(here.browser, here.node.url);
   for (const [name, path] of [
+    ["Library and manual", "/manual/"],
     ["For shops", "/widget/"],
-    ["Try to cheat it", "/playground/"],
+    ["Try to cheat it", "/manual/?node#playground"],
   ]) {
     await page.getByRole("link", { name }).click();
     await page.waitForURL(`${here.node.url}${path}`);

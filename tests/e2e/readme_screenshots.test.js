@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import { test } from "node:test";
 import { startAsTask, startWithSamples, withDemo } from "./demo.js";
 import { boxesDrawn, openStart, PHONE } from "./demo_page.js";
@@ -81,7 +82,7 @@ async function compose(screenshots) {
   return Buffer.from(url.split(",")[1], "base64");
 }
 
-test("each picture of the README can be made, is small, and the README shows it", { timeout: 180_000 }, async () => {
+test("each picture of the README can be made, is small, and is shown", { timeout: 180_000 }, async () => {
   for (const [language, locale, readme] of READMES) {
     for (const [name, take] of Object.entries({ answers, start: startPage })) {
       const picture = await compose(await take(locale));
@@ -89,7 +90,8 @@ test("each picture of the README can be made, is small, and the README shows it"
       assert.ok(picture.length <= MAX_BYTES, `${file} has ${picture.length} bytes`);
       if (process.env.MEDPROOF_WRITE_PAGES) writeFileSync(`../../${file}`, picture);
       assert.ok(existsSync(`../../${file}`), file);
-      assert.ok(readFileSync(`../../${readme}`, "utf8").includes(`](${file})`), `${readme} does not show ${file}`);
+      const page = name === "answers" ? readme : `docs/${language}/operating/demo.md`;
+      assert.ok(readFileSync(`../../${page}`, "utf8").includes(`${basename(file)})`), `${page} does not show ${file}`);
     }
   }
 });

@@ -23,6 +23,7 @@ test("both languages have the same labels with the same placeholders", () => {
     [labels("patient/words/screens/en.ts"), labels("patient/words/screens/zh-hans.ts")],
     [labels(`${UI}/leaflet/words/en.ts`), labels(`${UI}/leaflet/words/zh-hans.ts`)],
     [labels("my/words/en.ts"), labels("my/words/zh-hans.ts")],
+    [labels("manual/words/en.ts"), labels("manual/words/zh-hans.ts")],
     [labels("playground/words/en.ts"), labels("playground/words/zh-hans.ts")],
     [labels("playground/words/fields/en.ts"), labels("playground/words/fields/zh-hans.ts")],
     [labels("shops/words/en.ts"), labels("shops/words/zh-hans.ts")],

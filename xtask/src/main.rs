@@ -37,6 +37,7 @@ mod rust_tests;
 mod sbom;
 mod semver;
 mod setup;
+mod site;
 mod size;
 mod stage;
 mod stages;
@@ -116,10 +117,16 @@ const TASKS: &[TaskDefinition] = &[
     TaskDefinition {
         name: "npm",
         arguments: "",
-        about: "build and pack the npm package with its reference, and print its size",
+        about: "build and pack the npm package, and print its size",
         run: npm::task,
     },
     TaskDefinition { name: "web", arguments: "", about: "build the widget and the pages", run: web::task },
+    TaskDefinition {
+        name: "site",
+        arguments: "[--port N | --build]",
+        about: "build the manual without the node, and serve it (or only build it)",
+        run: site::task,
+    },
     TaskDefinition {
         name: "vectors",
         arguments: "[--check]",

@@ -38,7 +38,7 @@ const QUICK_STAGES: &[TestStage] = &[
     TestStage::new("lint", lint::NEEDS, lint::stage).reading(AREAS),
     TestStage::new("features", &[], features::stage).reading(&[]),
     TestStage::new("clippy-verifier", &[&setup::LINTERS], rust_lints::verifier_stage).reading(&[NPM]),
-    TestStage::new("pages", web::NEEDS, web::build_stage).reading(&[PAGES, NPM]),
+    TestStage::new("pages", web::NEEDS, web::build_stage).reading(&[PAGES, NPM, DOCS, PROJECT]),
     TestStage::new("npm-size", npm::NEEDS, npm::weight).reading(&[NPM]),
     TestStage::new("tests", &[&setup::CARGO_NEXTEST], rust_tests::quick_stage).reading(AREAS),
     TestStage::new("vectors", &[], vectors::stage).reading(&[]),

@@ -2,7 +2,7 @@
 
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, bindings, build_cache, command, npm, paths, reproduce, size, table};
+use crate::{Result, bindings, build_cache, command, npm, paths, reproduce, site, size, table};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -17,9 +17,22 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// Builds the widget and the pages if they are out of date, and returns their directory.
+/// Builds all that a node serves if it is out of date, and returns its directory.
 pub(crate) fn build() -> Result<PathBuf> {
-    let (package, site) = (npm::build()?, paths::target().join("web/site"));
+    // The manual's generator writes temporary files into `demo-web`, which another thread would take for a change.
+    build_cache::once_per_run("web", || {
+        let (copy, manual) = (build_pages()?.join("manual"), site::build()?);
+        build_cache::build_if_changed(&copy, &[manual.with_extension("made-from")], || {
+            bindings::recreate_dir(&copy)?;
+            paths::copy(&manual, &copy)
+        })
+    })?;
+    Ok(folder())
+}
+
+/// Like [`build`], without the manual.
+pub(crate) fn build_pages() -> Result<PathBuf> {
+    let (package, site) = (npm::build()?, folder());
     let inputs = [npm::build_inputs(), vec![paths::demo_web(), paths::root().join("xtask/src/web.rs")]].concat();
     build_cache::build_if_changed(&site, &inputs, || {
         build_into(&site, &package)?;
@@ -31,8 +44,12 @@ pub(crate) fn build() -> Result<PathBuf> {
     Ok(site)
 }
 
+fn folder() -> PathBuf {
+    paths::target().join("web/site")
+}
+
 /// Installs the built package for the pages as npm would, without its sources.
-fn install_package(package: &Path) -> Result {
+pub(crate) fn install_package(package: &Path) -> Result {
     let installed = paths::demo_web().join("node_modules/@medproof/verify");
     bindings::recreate_dir(&installed)?;
     for folder in ["dist", "messages"] {
@@ -62,7 +79,7 @@ fn build_into(site: &Path, package: &Path) -> Result {
 }
 
 /// Creates the command that runs a script of the pages' npm packages.
-fn node(script: &str) -> Command {
+pub(crate) fn node(script: &str) -> Command {
     let mut node = command::program("node");
     node.arg(paths::demo_web().join("node_modules").join(script)).current_dir(paths::demo_web());
     node
@@ -72,7 +89,7 @@ fn node(script: &str) -> Command {
 pub(crate) fn build_stage(_: &mut TestRun) -> Result<StageOutcome> {
     let site = build()?;
     install_package(&npm::build()?)?;
-    for project in [".", "src/saved"] {
+    for project in [".", "src/saved", "manual"] {
         command::run(node("@typescript/native/bin/tsc").args(["-p", project]))?;
     }
     reproduce::check_no_local_paths(&site)?;

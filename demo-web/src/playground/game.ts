@@ -3,7 +3,7 @@ import type { Answer, Kind } from "./answer.js";
 import { type Attempt, begun, exchanged, flipped } from "./attempt.js";
 import { judge } from "./judge.js";
 import { LIES, type Lie } from "./lies/index.js";
-import { type Pack, type Trusted, honest } from "./server.js";
+import { type Pack, type Register, honest } from "./register.js";
 
 /** What somebody plays with: one pack, its honest answer, and what became of that, one change after another. */
 export interface Game {
@@ -18,8 +18,8 @@ export interface Game {
 }
 
 /** Gets the honest answer about a pack. `fine` is the one about a pack that is in order: some lies take it. */
-export async function play(verifier: Verifier, trusted: Trusted, pack: Pack, fine: Answer | null): Promise<Game> {
-  const first = begun(await honest(trusted, pack));
+export async function play(verifier: Verifier, register: Register, pack: Pack, fine: Answer | null): Promise<Game> {
+  const first = begun(await honest(verifier, register, pack));
   const kind = kindOf(verifier, first.answer);
   const changes: Attempt[] = [];
   const now = () => changes.at(-1) ?? first;

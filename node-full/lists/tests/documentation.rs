@@ -5,7 +5,7 @@
 use medproof_lists::{ListReadOptions, day, product_code, product_text, read, written_day};
 
 const PAGES: [&str; 2] =
-    [include_str!("../../../docs/en/pharmacy/lists.md"), include_str!("../../../docs/zh/pharmacy/lists.md")];
+    [include_str!("../../../docs/reference/list-format.md"), include_str!("../../../docs/reference/list-format.zh.md")];
 
 /// Parses a Markdown table row, and returns the examples in its first cell and the text of its second cell.
 fn row(line: &str) -> Option<(Vec<&str>, &str)> {

@@ -34,6 +34,8 @@ mod check;
 mod choices;
 mod clock;
 mod clock_wait;
+#[cfg(test)]
+mod commands_page;
 mod confirm;
 mod connectivity;
 mod continuous_backup;

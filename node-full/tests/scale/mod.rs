@@ -17,16 +17,18 @@ mod stock_journal;
 use crate::servers::{PASSWORD, postgres::PostgresServer, stdout_of};
 use std::process::Command;
 
-const PAGE: &str = include_str!("../../../docs/en/operating/scale.md");
+const PAGE: &str =
+    concat!(include_str!("../../../docs/en/operating/scale.md"), include_str!("../../../docs/reference/sql-views.md"));
+const CHINESE_PAGE: &str = concat!(
+    include_str!("../../../docs/zh/operating/scale.md"),
+    include_str!("../../../docs/reference/sql-views.zh.md")
+);
 
-/// Returns the code block in `docs/en/operating/scale.md` that contains `text`, and asserts that the Chinese page has
+/// Returns the code block in the manual that contains `text`, and asserts that the Chinese page has
 /// the same block.
 fn code_block(text: &str) -> &'static str {
     let block = PAGE.split("```").skip(1).step_by(2).find(|block| block.contains(text)).expect(text);
-    assert!(
-        include_str!("../../../docs/zh/operating/scale.md").contains(&block.replace("name_en", "name_zh")),
-        "{block}"
-    );
+    assert!(CHINESE_PAGE.contains(&block.replace("name_en", "name_zh")), "{block}");
     block.split_once('\n').unwrap().1
 }
 

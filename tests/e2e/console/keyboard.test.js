@@ -54,7 +54,7 @@ for (const role of ["pharmacist", "qa", "admin", "auditor", "regulator"]) {
     const paths = await page
       .getByRole("navigation")
       .getByRole("link")
-      .evaluateAll((links) => links.map(({ hash }) => hash.slice(1)));
+      .evaluateAll((links) => links.filter(({ hash }) => hash).map(({ hash }) => hash.slice(1)));
     for (const path of paths.filter((one) => one === "/" || !visited.has(one)).slice(1)) {
       visited.add(path);
       await goTo(page, path);

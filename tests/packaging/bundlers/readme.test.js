@@ -119,27 +119,26 @@ test("its apps are the tested examples", () => {
     assert.ok(readme.includes(readFileSync(join(import.meta.dirname, "../../../examples", path), "utf8")), path);
 });
 
-for (const name of ["README.md", "README.zh.md"]) {
-  const markdown = readFileSync(join(import.meta.dirname, "../../..", name), "utf8");
+const read = (name) => readFileSync(join(import.meta.dirname, "../../..", name), "utf8");
+const TUTORIALS = ["docs/en/library/README.md", "docs/zh/library/README.md"];
 
-  test(`the JavaScript of the project's ${name} prints what it promises`, { timeout: 60_000 }, () => {
-    const [, expected] = markdown.match(/(?:prints|输出) `([^`]+)`/);
-    put("front.mjs", example("js", markdown));
+for (const name of ["README.md", "README.zh.md", ...TUTORIALS]) {
+  test(`the JavaScript of ${name} prints what it promises`, { timeout: 60_000 }, () => {
+    const [, expected] = read(name).match(/(?:prints|输出) `([^`]+)`/);
+    put("front.mjs", example("js", read(name)));
     assert.equal(execFileSync(process.execPath, ["front.mjs"], { cwd: project, encoding: "utf8" }), `${expected}\n`);
   });
+}
 
-  test(`the HTML of the project's ${name} shows the promised seal`, { timeout: 60_000 }, async (context) => {
-    const [, expected] = markdown.match(/(?:The seal says|核验标识显示) `([^`]+)`/);
-    // The layout of the shop's zip file.
-    cpSync(join(process.env.MEDPROOF_SITE, "widget/v1"), join(project, "medproof/v1"), { recursive: true });
-    put("medproof/anchor.mpanchor", Buffer.from(here.node.demo.anchor, "base64"));
-    const html = example("html", markdown).replace("http://127.0.0.1:7410", here.node.url);
-    put("shop.html", `<!doctype html><meta charset="utf-8">${html}`);
-
-    const server = await serve({ "/": project }, undefined, { policy: "" });
+for (const name of TUTORIALS) {
+  test(`the page of ${name} shows the red card`, { timeout: 120_000 }, async (context) => {
+    put("index.html", example("html", read(name)));
+    await byVite("tutorial", join(project, "built"), project);
+    const server = await serve({ "/": join(project, "built/tutorial") }, undefined, { policy: "" });
     const page = await here.browser.newPage();
     context.after(() => page.close().then(server.close));
-    await page.goto(`${server.url}/shop.html`);
-    await page.locator("medproof-verify summary").first().getByText(expected).waitFor({ timeout: 30_000 });
+    await page.goto(`${server.url}/index.html`);
+    const [, headline] = read(name).match(/`bad ([^`]+)`/);
+    await page.locator("medproof-answer .verdict.bad").getByText(headline).waitFor({ timeout: 30_000 });
   });
 }

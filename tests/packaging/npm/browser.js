@@ -9,7 +9,7 @@ import { createRequire } from "node:module";
 /** The strictest policy under which the package works. */
 export const POLICY = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; connect-src 'self'";
 
-const TYPES = { ".html": "text/html", ".js": "text/javascript", ".mjs": "text/javascript", ".css": "text/css", ".json": "application/json", ".wasm": "application/wasm" };
+const TYPES = { ".html": "text/html", ".js": "text/javascript", ".mjs": "text/javascript", ".css": "text/css", ".json": "application/json", ".wasm": "application/wasm", ".svg": "image/svg+xml" };
 
 /** Serves folders by the beginning of the path; the answer has its address and `close`. */
 export async function serve(folders, change = (bytes) => bytes, { policy = POLICY, fallback = "" } = {}) {

@@ -14,7 +14,6 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let site = web::build()?;
     // `web::build` also builds the npm package, so the package is already in the target directory.
     let package = paths::target().join("npm/verify");
-    super::reference::write(&package)?;
     let tarball = super::pack(&package)?;
     unpack(&tarball)?;
     let mut node = command::program("node");

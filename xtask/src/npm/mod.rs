@@ -4,7 +4,6 @@
 pub(crate) mod consumers;
 mod module;
 mod package_size;
-mod reference;
 pub(crate) mod test;
 mod wasm_v1;
 mod wechat;
@@ -27,12 +26,11 @@ pub(crate) const BENCH_NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::
 /// `cargo xtask npm`: builds the package and packs it as npm would publish it.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     crate::expect_no_arguments(arguments)?;
-    setup::provide(&[NEEDS, &[&setup::WEB_PACKAGES, &setup::CONSUMER_PACKAGES]].concat())?;
+    setup::provide(crate::web::NEEDS)?;
     // The widget is built with the pages.
-    crate::web::build()?;
+    crate::web::build_pages()?;
     let package = build()?;
     package_size::print(&package)?;
-    println!("  its reference lies in {}", reference::write(&package)?.display());
     println!("  packed as {}", pack(&package)?.display());
     Ok(())
 }

@@ -32,12 +32,21 @@ impl TestModule {
         found
     }
 
-    /// Returns the path prefixes of the documents that its code names. A computed path gives the whole folder.
-    pub(super) fn documents(&self) -> Vec<&str> {
+    /// Returns the path prefixes of the documents that its code names. A placeholder for the language gives both,
+    /// and any other computed path the whole folder.
+    pub(super) fn documents(&self) -> Vec<String> {
         let code = self.source.lines().filter(|line| !line.trim_start().starts_with("//"));
         let starts = code.flat_map(|line| {
             line.match_indices("docs").chain(line.match_indices("README")).filter_map(|(at, _)| line.get(at..))
         });
-        starts.filter_map(|rest| rest.split(|c: char| !c.is_alphanumeric() && !"/_-".contains(c)).next()).collect()
+        let in_both_languages = |rest: &str| {
+            let filled = |language| LANGUAGE.iter().fold(rest.to_owned(), |path, it| path.replace(it, language));
+            ["/en/", "/zh/"].map(filled)
+        };
+        let prefix = |rest: String| rest.chars().take_while(|c| c.is_alphanumeric() || "/_-".contains(*c)).collect();
+        starts.flat_map(in_both_languages).map(prefix).collect()
     }
 }
+
+/// The ways in which tests write the language's folder.
+const LANGUAGE: [&str; 3] = ["/${language}/", "/{language}/", "/*/"];

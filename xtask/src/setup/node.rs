@@ -14,14 +14,14 @@ pub(crate) const NODE_PACKAGES: Prerequisite = Prerequisite {
 
 pub(crate) const WEB_PACKAGES: Prerequisite = Prerequisite {
     name: "web-packages",
-    about: "building the pages",
+    about: "building the pages and the manual",
     present: || is_current(&paths::demo_web()),
     install: || npm_ci(&paths::demo_web()),
 };
 
 pub(crate) const CONSUMER_PACKAGES: Prerequisite = Prerequisite {
     name: "consumer-packages",
-    about: "bundlers and frameworks that use the npm package, and its reference",
+    about: "bundlers and frameworks that use the npm package",
     present: || is_current(&paths::consumers()),
     install: || npm_ci(&paths::consumers()),
 };

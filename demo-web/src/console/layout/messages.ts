@@ -2,6 +2,7 @@ import { defineMessages } from "../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   skip: ["Skip to the content", "跳到正文"],
+  help: ["Help", "帮助"],
   menu: ["Menu", "菜单"],
   search: ["Scan a code, or search patients, medicines, batches, orders", "扫码，或搜索患者、药品、批号、订单"],
   inSync: ["Ledger in sync", "账本已同步"],

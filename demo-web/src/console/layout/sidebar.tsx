@@ -5,6 +5,7 @@ import { meets, useUser } from "../auth/user.js";
 import { FEATURES } from "../features/index.js";
 import { useLanguage } from "../i18n/language.js";
 import { translate, useMessages } from "../i18n/messages.js";
+import { HelpLink } from "./help.js";
 import { useShowsManufacturing } from "./manufacturing.js";
 import { MESSAGES } from "./messages.js";
 import { useTodos } from "./todos.js";
@@ -56,6 +57,9 @@ export function Sidebar({ onNavigate }: { onNavigate?: () => void }): ReactNode 
               </li>
             );
           })}
+        <li>
+          <HelpLink />
+        </li>
       </ul>
     </nav>
   );

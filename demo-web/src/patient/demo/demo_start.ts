@@ -33,7 +33,7 @@ export async function withDemo(app: App, start: Shown): Promise<Shown> {
     enter: () => {
       start.enter?.();
       document.body.classList.add("demo-start");
-      document.querySelector("header .bar")?.append(links(words));
+      document.querySelector("header .bar")?.append(links(words, app.language));
       samples.watch(left.signal);
     },
     leave: () => {
@@ -44,11 +44,12 @@ export async function withDemo(app: App, start: Shown): Promise<Shown> {
   };
 }
 
-function links(words: DemoWords): HTMLElement {
+function links(words: DemoWords, language: string): HTMLElement {
   const link = (href: string, label: string) => element("a", { href }, label);
   return element(
     "nav",
     { "aria-label": words.links },
+    link(catalogueOf(language) === "en" ? "/manual/" : "/manual/zh/", words.manual),
     link("/widget/", words.shops),
     link("/playground/", words.playground),
   );

@@ -47,7 +47,7 @@ export class Bytes {
   #group({ name, fields }: Group, id: string): HTMLElement {
     const { text } = this.#app;
     const length = fields.reduce((sum, field) => sum + field.length, 0);
-    const changed = element("span", { class: "badge bad" });
+    const changed = element("span", { class: "badge" });
     this.#renewals.push((attempt) => {
       const count = fields.reduce((sum, field) => sum + changedIn(field, attempt), 0);
       changed.textContent = count > 0 ? filled(text.groupChanged, { count }) : "";
@@ -67,7 +67,7 @@ export class Bytes {
     const change = button(text.byteChange, "link", () => this.#change(start + length - 1));
     change.setAttribute("aria-label", filled(text.byteChangeIn, { name: words[name] }));
     return element("div", { class: "field" },
-      element("div", { class: "name" }, element("h3", {}, words[name], " ", value), length > 1 && change),
+      element("div", { class: "name" }, element("h4", {}, words[name], " ", value), length > 1 && change),
       isFirst && element("p", { class: "hint" }, words[`${name}Why`]),
       element("div", { class: "cells", role: "toolbar", "aria-label": words[name] }, ...cells));
   }

@@ -13,8 +13,8 @@ export function lies({ text }: App, all: Lie[], tell: (lie: Lie) => Outcome): HT
   }));
 }
 
-function came(text: App["text"], { name }: Lie, { refused, explanation: { overall } }: Outcome): HTMLElement {
-  const title = refused ? filled(text.caught, { number: refused.number, check: text[refused.check] }) : filled(text.uncaught, { title: overall.title });
-  return element("div", { class: `head ${refused ? "bad" : "warn"}` }, shape(refused ? "bad" : "warn"),
+function came(text: App["text"], { name }: Lie, { refused }: Outcome): HTMLElement {
+  const title = refused ? filled(text.caught, { number: refused.number }) : text.uncaught;
+  return element("div", { class: `head ${refused ? "ok" : "warn"}` }, shape(refused ? "ok" : "warn"),
     element("div", {}, element("strong", {}, title), element("p", {}, text[`${name}Why` as keyof App["text"]])));
 }

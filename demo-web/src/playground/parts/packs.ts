@@ -2,15 +2,15 @@ import { element } from "@medproof/verify/ui/dom.js";
 import { button, form, textField } from "@medproof/verify/ui/fields.js";
 import type { Kind } from "../answer.js";
 import type { App } from "../app.js";
-import type { Pack } from "../server.js";
+import type { Pack } from "../register.js";
 
 const NAMES = { recalled: "packRecalled", fine: "packFine", absent: "packAbsent" } as const;
 
 /** Answers what is wrong with what was given, or nothing. */
 type Take<T> = (given: T) => Promise<string>;
 
-/** Which pack is played with: one of the demonstration's, or one whose code is given. */
-export function packs({ text }: App, all: Partial<Record<Kind, Pack>>, shown: Pack | null, take: Take<Pack>, read: Take<string>): HTMLElement {
+/** Which pack is played with: an example or, with `read`, one whose code is typed. */
+export function packs({ text }: App, all: Partial<Record<Kind, Pack>>, shown: Pack | null, take: Take<Pack>, read: Take<string> | null): HTMLElement {
   const problem = element("p", { class: "error", role: "alert" });
   const known = (Object.keys(NAMES) as Kind[]).flatMap((kind) => {
     const pack = all[kind];
@@ -19,11 +19,11 @@ export function packs({ text }: App, all: Partial<Record<Kind, Pack>>, shown: Pa
     way.setAttribute("aria-pressed", String(pack === shown));
     return [way];
   });
-  const own = ownPack(text, read);
-  if (known.length === 0) return own;
+  const own = read && ownPack(text, read);
+  if (own && known.length === 0) return own;
   const isOwn = shown && !Object.values(all).includes(shown);
-  return element("div", {}, element("div", { class: "ways choices" }, ...known), problem,
-    element("details", { id: "own", ...(isOwn && { open: "" }) }, element("summary", {}, text.packOwn), own));
+  return element("div", {}, element("div", { class: "choices" }, ...known), problem,
+    own && element("details", { id: "own", ...(isOwn && { open: "" }) }, element("summary", {}, text.packOwn), own));
 }
 
 function ownPack(text: App["text"], read: Take<string>): HTMLElement {

@@ -1,10 +1,11 @@
 import { element } from "@medproof/verify/ui/dom.js";
 import { pairs } from "@medproof/verify/ui/fields.js";
 import type { App } from "../app.js";
-import type { Trusted } from "../server.js";
+import { type Register, anchorInfo } from "../register.js";
 
-/** Where the trust file came from, and what that means. */
-export function trust({ text }: App, { fingerprint, name }: Trusted): HTMLElement[] {
+/** Explains where the trust file came from. */
+export function trust({ text, verifier }: App, { anchor }: Register): HTMLElement[] {
+  const { name, fingerprint } = anchorInfo(verifier, anchor);
   return [
     element("p", {}, text.trustWhy),
     element("p", {}, text.trustNext),

@@ -1,13 +1,5 @@
 /** The playground's labels in English. What a verdict says stands in the message catalogue of the verifier. */
 export const english = {
-  language: "中文",
-  skip: "Skip to the content",
-  home: "MedProof: check a medicine pack",
-
-  title: "Play the lying server",
-  intro: "A server answers when somebody scans a medicine pack. Here you are that server. Change the answer as you like, and see which check refuses it.",
-  introTrue: "The answer is real, and so is the check: it is the program that the patient page uses, and it runs on your device. What you change is not sent anywhere.",
-
   packTitle: "Choose a pack",
   packRecalled: "A pack that was recalled",
   packFine: "A pack that is fine",
@@ -19,11 +11,11 @@ export const english = {
   packMissing: "Enter the code of a pack",
   packNoAnswer: "The server gave no answer about this code. Check the code, or try again in a minute.",
 
-  resultTitle: "What the device says",
-  resultHonest: "This is the honest answer.",
-  resultChanged: "This is your answer, not the honest one.",
+  resultTitle: "What the patient sees",
+  resultHonest: "The server tells the truth.",
+  resultChanged: "The patient now gets your answer.",
   resultLater: "The device’s clock shows {time}.",
-  checksTitle: "The checks, one after another",
+  checksTitle: "The checks on the device",
   checkForm: "The answer can be read",
   checkQuestion: "It is about this code",
   checkRegister: "It is from this register, with signers that the device knows",
@@ -31,25 +23,19 @@ export const english = {
   checkContents: "The records are the ones that were signed",
   checkComplete: "Nothing is left out, and nothing added",
   checkFresh: "It is recent",
-  checkBox: "The box is the one that was registered",
-  checkBoxWhy: "No check can show this. A copied code passes all the others.",
-  passed: "Passed",
-  refused: "Refused",
-  notReached: "Not reached",
+  checkBox: "No check can show that the box is the registered one. A copied code passes them all.",
+  refused: "This check caught the lie.",
   expected: "Expected",
   found: "Found",
   code: "Code",
 
   shortHonest: "Nothing is changed",
-  shortRefused: "Refused by check {number}",
-  shortAccepted: "Not caught",
   undo: "Undo",
   reset: "Start again",
 
   liesTitle: "Tell a lie",
-  liesIntro: "Each lie starts from the real answer, and is as good as a forger could make it.",
-  caught: "Refused by check {number}, “{check}”",
-  uncaught: "Not caught. The device says: {title}",
+  caught: "Lie caught by check {number}",
+  uncaught: "Not caught",
   lieFine: "Write “active” where it says “recalled”",
   lieFineWhy: "One byte is different. The records no longer lead to the hash that the signers signed.",
   lieSummary: "… and put the new hash into the signed summary",
@@ -124,10 +110,6 @@ export const english = {
   trustNext: "So compare the fingerprint with the one that the regulator publishes, or use an installed app, which has its own trust file.",
   fingerprint: "Fingerprint of the trust file",
   register: "Register",
-
-  failed: "The check cannot start",
-  failedNext: "Part of this page did not arrive. Load it again.",
-  again: "Try again",
 };
 
 export type PlaygroundWords = Record<keyof typeof english, string>;

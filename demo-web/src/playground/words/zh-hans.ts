@@ -2,14 +2,6 @@ import type { PlaygroundWords } from "./en.js";
 
 /** 试验场的中文文字。 */
 export const chinese: PlaygroundWords = {
-  language: "English",
-  skip: "跳到正文",
-  home: "MedProof：核验一盒药",
-
-  title: "来当一回说谎的服务器",
-  intro: "有人扫描药盒上的码时，由服务器应答。在这里，您就是那台服务器。请随意改动应答，看看是哪一项核验拒绝了它。",
-  introTrue: "应答是真实的，核验也是：它与患者页面所用的是同一个程序，就在您的设备上运行。您所做的改动不会发送出去。",
-
   packTitle: "选择一盒药",
   packRecalled: "一盒已召回的药",
   packFine: "一盒没有不利记录的药",
@@ -21,11 +13,11 @@ export const chinese: PlaygroundWords = {
   packMissing: "请输入药盒上的码",
   packNoAnswer: "服务器没有就这个码作出应答。请检查码，或过一分钟再试。",
 
-  resultTitle: "设备的结论",
-  resultHonest: "这是如实的应答。",
-  resultChanged: "这是您改过的应答，不是如实的那一份。",
+  resultTitle: "患者看到的结果",
+  resultHonest: "服务器如实应答。",
+  resultChanged: "患者现在收到的是您改过的应答。",
   resultLater: "设备的时钟显示 {time}。",
-  checksTitle: "依次进行的核验",
+  checksTitle: "设备依次进行的核验",
   checkForm: "应答可以读懂",
   checkQuestion: "说的就是这个码",
   checkRegister: "出自本登记系统，设备认识其签名方",
@@ -33,25 +25,19 @@ export const chinese: PlaygroundWords = {
   checkContents: "记录就是所签的那些",
   checkComplete: "没有遗漏，也没有多余",
   checkFresh: "是最近的",
-  checkBox: "手里的盒子就是当初登记的那一盒",
-  checkBoxWhy: "没有任何核验能证明这一点。被复制的码能通过其他各项。",
-  passed: "通过",
-  refused: "拒绝",
-  notReached: "未进行到",
+  checkBox: "任何核验都不能证明手里的药盒就是登记的那一盒。复制的码能通过以上各项。",
+  refused: "这一项识破了伪造。",
   expected: "应为",
   found: "实为",
   code: "代码",
 
   shortHonest: "没有改动",
-  shortRefused: "被第 {number} 项核验拒绝",
-  shortAccepted: "没有被发现",
   undo: "撤销",
   reset: "重新开始",
 
   liesTitle: "说个谎",
-  liesIntro: "每个谎都用真实的应答做成，已做到尽可能逼真。",
-  caught: "被第 {number} 项核验拒绝：“{check}”",
-  uncaught: "没有被发现。设备的结论：{title}",
+  caught: "已被第 {number} 项核验识破",
+  uncaught: "未能识破",
   lieFine: "把“已召回”改成“正常”",
   lieFineWhy: "只改了一个字节，这些记录就不再能推算出签名方所签的哈希值。",
   lieSummary: "……再把新的哈希值写进所签的摘要",
@@ -126,8 +112,4 @@ export const chinese: PlaygroundWords = {
   trustNext: "因此请将指纹与监管机构公布的对照，或使用已安装的应用，它自带信任文件。",
   fingerprint: "信任文件的指纹",
   register: "登记系统",
-
-  failed: "无法开始核验",
-  failedNext: "本页面有一部分没有收到，请重新打开。",
-  again: "重试",
 };

@@ -1,4 +1,4 @@
--- `medproof_rows` is for nodes, and the views in `medproof` are for reports. docs/en/operating/scale.md describes the views.
+-- `medproof_rows` is for nodes, and the views in `medproof` are for reports. docs/reference/sql-views.md describes the views.
 CREATE SCHEMA IF NOT EXISTS medproof_rows;
 CREATE SCHEMA IF NOT EXISTS medproof;
 SET LOCAL search_path = medproof_rows;

@@ -98,8 +98,8 @@ mod tests {
     #[test]
     fn every_element_of_r4_is_classified_and_in_the_manual() {
         let manuals = [
-            include_str!("../../../../docs/en/pharmacy/prescriptions.md"),
-            include_str!("../../../../docs/zh/pharmacy/prescriptions.md"),
+            include_str!("../../../../docs/reference/prescription-rules.md"),
+            include_str!("../../../../docs/reference/prescription-rules.zh.md"),
         ];
         let paths: Vec<_> = include_str!("r4-elements.txt").lines().filter(|line| !line.starts_with('#')).collect();
         assert!(paths.len() > 100);

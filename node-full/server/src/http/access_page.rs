@@ -93,7 +93,7 @@ A token or API key needs one of the endpoint's *staff roles* and one of its *pur
 | `PATRQT` | a patient's request for their own data |
 
 The *rate limit* column names the quota of requests per minute. Quotas apply per token, or per address for requests without
-a token. [Configuration](../en/operating/configuration.md) lists the numbers (`api.limits`). Wrong passwords and refused requests
+a token. [Settings](settings.md) lists the numbers (`api.limits`). Wrong passwords and refused requests
 have separate, smaller quotas. The quota `photo` is a quarter of `report`.
 
 ## Without a token

@@ -17,7 +17,11 @@ pub(crate) fn add(path: &str, response: &mut Response) {
     for (name, value) in SECURITY_HEADERS {
         headers.insert(name, HeaderValue::from_static(value));
     }
-    let policy = if is_page { PAGE_POLICY } else { DATA_POLICY };
+    let policy = match is_page {
+        true if path.starts_with("/manual/") => MANUAL_POLICY,
+        true => PAGE_POLICY,
+        false => DATA_POLICY,
+    };
     headers.entry(header::CONTENT_SECURITY_POLICY).or_insert(HeaderValue::from_static(policy));
     headers.append(header::VARY, HeaderValue::from_static("accept, accept-encoding, accept-language"));
     if is_open {
@@ -73,6 +77,10 @@ const SECURITY_HEADERS: [(HeaderName, &str); 4] = [
 const PAGE_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
     img-src 'self' data: blob:; media-src 'self' blob:; font-src 'self'; connect-src 'self' https: http://127.0.0.1:*; \
     worker-src 'self'; manifest-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
+
+/// The policy for the manual. Its generator colours code with `style` attributes, and it queries no other server.
+const MANUAL_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
+    img-src 'self' data: blob:; connect-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
 /// The content security policy for all other responses.
 const DATA_POLICY: &str = "default-src 'none'; frame-ancestors 'none'";

@@ -2,6 +2,7 @@
 export const english = {
   intro: "Your browser checks a proof itself. It does not have to trust this server.",
   links: "More of the demonstration",
+  manual: "Library and manual",
   shops: "For shops",
   playground: "Try to cheat it",
   samplesTitle: "No pack at hand? Press one, or scan it from the screen",

@@ -4,6 +4,7 @@ import type { DemoWords } from "./en.js";
 export const chinese: DemoWords = {
   intro: "浏览器自行核验证明，无需信任服务器。",
   links: "更多演示",
+  manual: "核验库与手册",
   shops: "网店接入",
   playground: "试试篡改结果",
   samplesTitle: "手边没有药？点一盒，或对着屏幕扫码",
