@@ -133,7 +133,7 @@ for (const [folder, questions] of Object.entries(QUESTIONS)) {
   test(`the search of /${folder} has each answer among its first three results`, async (t) => {
     const page = await open(t, `${folder}index.html`);
     await page.locator(".VPNavBarSearchButton").click();
-    const results = page.locator("#localsearch-list a");
+    const results = page.locator("#localsearch-list a.result");
     const firstLinks = () =>
       results.evaluateAll((links) =>
         links
@@ -180,7 +180,7 @@ test("a node serves it under its content security policy", async (t) => {
   await expect(page.locator("#sample .verdict")).toHaveClass("verdict ok");
   await page.locator(".VPNavBarSearchButton").click();
   await page.locator("#localsearch-input").fill("stocktake");
-  await page.locator("#localsearch-list a").first().click();
+  await page.locator("#localsearch-list a.result").first().click();
   await expect(page.locator("h1")).toContainText("Stocktake");
 });
 

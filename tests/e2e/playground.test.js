@@ -210,7 +210,8 @@ for (const [language, [locale, looks]] of Object.entries(LOOKS)) {
       assert.equal(lang, language);
       const enlarged = await page.evaluate(() => {
         document.documentElement.style.fontSize = "200%";
-        const overflow = document.documentElement.scrollWidth - innerWidth;
+        const { scrollWidth, clientWidth } = document.querySelector("#playground");
+        const overflow = scrollWidth - clientWidth;
         document.documentElement.style.fontSize = "";
         return overflow;
       });

@@ -17,6 +17,7 @@ export async function mount(root: HTMLElement, language: string): Promise<void> 
   const medproof = await MedProof.connect({ ...register.options, language });
   const card = Object.assign(document.createElement("medproof-answer"), { medproof, purpose: "buyer" });
   const listing = element("code");
+  const figure = element("figure", {}, element("figcaption", {}, text.code), element("pre", {}, listing));
   let chosen: Pack = "good";
   let isRecalled = false;
   const choose = (pack: Pack): void => {
@@ -39,17 +40,7 @@ export async function mount(root: HTMLElement, language: string): Promise<void> 
   });
   root.replaceChildren(
     element("div", { class: "choices", role: "group", "aria-label": text.packs }, ...packs),
-    element(
-      "div",
-      { class: "columns" },
-      card,
-      element(
-        "div",
-        {},
-        recall,
-        element("figure", {}, element("figcaption", {}, text.code), element("pre", {}, listing)),
-      ),
-    ),
+    element("div", { class: "columns" }, recall, card, figure),
   );
   choose(chosen);
 }

@@ -17,11 +17,7 @@ pub(crate) fn add(path: &str, response: &mut Response) {
     for (name, value) in SECURITY_HEADERS {
         headers.insert(name, HeaderValue::from_static(value));
     }
-    let policy = match is_page {
-        true if path.starts_with("/manual/") => MANUAL_POLICY,
-        true => PAGE_POLICY,
-        false => DATA_POLICY,
-    };
+    let policy = if is_page { PAGE_POLICY } else { DATA_POLICY };
     headers.entry(header::CONTENT_SECURITY_POLICY).or_insert(HeaderValue::from_static(policy));
     headers.append(header::VARY, HeaderValue::from_static("accept, accept-encoding, accept-language"));
     if is_open {
@@ -79,7 +75,7 @@ const PAGE_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-ev
     worker-src 'self'; manifest-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
 /// The policy for the manual. Its generator colours code with `style` attributes, and it queries no other server.
-const MANUAL_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
+pub(super) const MANUAL_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
     img-src 'self' data: blob:; connect-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
 /// The content security policy for all other responses.

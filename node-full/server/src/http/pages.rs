@@ -1,6 +1,6 @@
 //! The static files of the web pages, loaded once at startup. No other file can be requested.
 
-use super::{android_app::AndroidApp, compression};
+use super::{android_app::AndroidApp, compression, headers::MANUAL_POLICY};
 use axum::{
     http::{HeaderMap, HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
@@ -125,6 +125,9 @@ impl StaticPages {
         }
         if let Ok(tag) = HeaderValue::from_str(&file.tag) {
             response_headers.insert(header::ETAG, tag);
+        }
+        if path.starts_with("manual/") {
+            response_headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(MANUAL_POLICY));
         }
         if file.is_named_by_hash {
             response_headers
