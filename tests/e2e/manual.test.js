@@ -80,11 +80,12 @@ test("the front page checks a pack, shows its code, and recalls it", async (t) =
 });
 
 test("its playground needs no node, and shows a refused lie as a success", async (t) => {
-  const page = await open(t, "zh/index.html");
+  const page = await open(t, "zh/index.html", { width: 390 });
   await expect(page.locator("#result .verdict")).toHaveClass("verdict bad");
   await page.locator("#lieFine").click();
   await expect(page.locator(".came .ok")).toContainText("已被第 5 项核验识破");
   await expect(page.locator("#result .verdict")).toHaveClass("verdict cannot-tell");
+  await expect(page.locator("#strip").getByText("患者看到：")).toBeInViewport();
 });
 
 test("the language menu keeps the page, or else opens the Chinese list of the reference", async (t) => {
@@ -107,6 +108,8 @@ const QUESTIONS = {
     "how do I undo a dispensing": "pharmacy/dispensing",
     "patient brings medicine back": "pharmacy/dispensing",
     "enter a recall letter": "pharmacy/recalls",
+    "scanner not reading barcode": "pharmacy/console",
+    "how to install on Windows": "operating/install",
     "forgot password": "operating/accounts",
     "restore from backup": "operating/recovery",
     "import from Excel": "pharmacy/lists",
@@ -121,6 +124,8 @@ const QUESTIONS = {
     如何录入召回函: "pharmacy/recalls",
     忘记密码怎么办: "operating/accounts",
     从备份恢复: "operating/recovery",
+    服务器需要什么配置: "operating/install",
+    药盒扫出来是红色的怎么办: "patients/",
     盘点: "pharmacy/stocktake",
     冰箱超温: "pharmacy/temperature",
     微信小程序: "library/wechat",

@@ -59,9 +59,8 @@ fn examples() -> Vec<(&'static str, String)> {
 
 #[test]
 fn examples_appear_in_format_md() {
-    let docs = std::path::Path::new("../docs");
-    let text = ["format.md"].map(|name| fs::read_to_string(docs.join(name)).unwrap_or_default());
-    let text: String = text.concat().lines().filter_map(longest_hex).collect();
+    let page = fs::read_to_string("../docs/reference/format.md").expect("the page");
+    let text: String = page.lines().filter_map(longest_hex).collect();
     let mut absent = Vec::new();
     for (name, hex) in examples() {
         println!("{name}\n    {hex}");

@@ -17,7 +17,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         return Ok(());
     }
     let mut server = web::node("vite/bin/vite.js");
-    server.arg("preview").arg(&site).args(["--outDir", ".", "--host", "127.0.0.1", "--port", port]);
+    // The root is a folder without a configuration, so that Vite does not load that of the patient page.
+    server.args(["preview", "manual", "--host", "127.0.0.1", "--port", port, "--outDir"]).arg(&site);
     command::run(&mut server)
 }
 

@@ -51,5 +51,7 @@ export default defineConfig({
     Object.assign(frontmatter, { pageClass: "front", aside: false, outline: false, prev: false, next: false });
   },
   transformHtml: (html, _, { page, siteConfig }) => moveInlineScripts(html, page, siteConfig.outDir),
+  // By default these IDs depend on the checkout's path, and the build could not be reproduced.
+  vue: { features: { componentIdGenerator: (_path, source, _isProduction, hash) => hash(source) } },
   vite: { build: { assetsInlineLimit: 0, chunkSizeWarningLimit: 2_000 } },
 });

@@ -1,3 +1,4 @@
+import type { Assessment } from "@medproof/verify";
 import { sentence } from "@medproof/verify/explain";
 import { element } from "@medproof/verify/ui/dom.js";
 import { filled } from "@medproof/verify/ui/language.js";
@@ -76,6 +77,12 @@ export class Playground {
     const cardView = element("div");
     const checksView = element("div");
     const status = element("div", { id: "strip" });
+    // On a phone, the card is below the lies, so the strip repeats its headline.
+    const seen = element("div", { class: "seen" });
+    cardView.addEventListener("answer", (event) => {
+      seen.textContent = filled(text.seen, { headline: (event as CustomEvent<Assessment>).detail.headline });
+      if (status.hasChildNodes()) status.append(seen);
+    });
     const apply = (change: () => void): Outcome => {
       change();
       bytes.show(game.now);

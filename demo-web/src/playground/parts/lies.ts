@@ -16,5 +16,5 @@ export function lies({ text }: App, all: Lie[], tell: (lie: Lie) => Outcome): HT
 function came(text: App["text"], { name }: Lie, { refused }: Outcome): HTMLElement {
   const title = refused ? filled(text.caught, { number: refused.number }) : text.uncaught;
   return element("div", { class: `head ${refused ? "ok" : "warn"}` }, shape(refused ? "ok" : "warn"),
-    element("div", {}, element("strong", {}, title), element("p", {}, text[`${name}Why` as keyof App["text"]])));
+    element("div", {}, element("strong", {}, title), refused && element("p", { class: "hint" }, filled(text.caughtBy, { check: text[refused.check] })), element("p", {}, text[`${name}Why` as keyof App["text"]])));
 }

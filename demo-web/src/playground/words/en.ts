@@ -35,6 +35,8 @@ export const english = {
 
   liesTitle: "Tell a lie",
   caught: "Lie caught by check {number}",
+  caughtBy: "It failed “{check}”.",
+  seen: "The patient sees: {headline}",
   uncaught: "Not caught",
   lieFine: "Write “active” where it says “recalled”",
   lieFineWhy: "One byte is different. The records no longer lead to the hash that the signers signed.",

@@ -37,6 +37,8 @@ export const chinese: PlaygroundWords = {
 
   liesTitle: "说个谎",
   caught: "已被第 {number} 项核验识破",
+  caughtBy: "未通过“{check}”这一项。",
+  seen: "患者看到：{headline}",
   uncaught: "未能识破",
   lieFine: "把“已召回”改成“正常”",
   lieFineWhy: "只改了一个字节，这些记录就不再能推算出签名方所签的哈希值。",

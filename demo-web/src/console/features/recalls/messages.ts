@@ -268,8 +268,8 @@ export const FORM_MESSAGES = defineMessages({
   holdHint: ["Nobody may dispense the batch while you investigate.", "调查期间，各单位不得发放该批次。"],
   review: ["Review", "下一步"],
   impact: [
-    "Holders affected: {holders}. Packs in stock: {held}. In transit: {transit}. Dispensed: {dispensed}.",
-    "涉及单位 {holders} 家；在库 {held} 盒，在途 {transit} 盒，已发药 {dispensed} 盒。",
+    "Holders affected: {holders}. Packs in stock: {held}. In transit: {transit}. Dispensed: {dispensed}. Stock without serials is not fully included.",
+    "涉及单位 {holders} 家；在库 {held} 盒，在途 {transit} 盒，已发药 {dispensed} 盒。按数量管理的药品未全部计入。",
   ],
   recallEffect: [
     "From now on no member can dispense these packs. Only a regulator can lift this.",
