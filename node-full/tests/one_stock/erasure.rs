@@ -3,9 +3,10 @@
 use super::{
     HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code,
     prescriptions::{DISPENSE, packs, request},
-    tablets, units,
+    tablets, trace_code, units,
 };
 use crate::{jobs::unlimited, test_node::TestNode};
+use medproof_tests::calendar;
 use serde_json::json;
 
 const REFUSED: &str = "record.recall-open";
@@ -111,4 +112,28 @@ async fn an_erased_patients_counted_doses_count_as_without_a_patient_while_they_
     let letter = staff.letter(json!({ "products": [product], "text": "B2" })).await;
     assert_eq!(staff.get(&letter).await["patients"]["without_patient"], 1);
     assert_eq!(staff.progress(&product, "B2").await["patients"]["without_patient"], 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erased_patients_doses_from_mixed_stock_count_for_both_batches() {
+    let node = TestNode::region_with(&unlimited(), |config| config.records.keep_days = 0).await;
+    node.node.clock().follow_wall();
+    let staff = Staff::of(&node, HOSPITAL);
+    let patient = staff.patient().await;
+    let (product, code) = trace_code(1, 1);
+    let line = json!({
+        "code": code, "without_serials": true, "quantity": 5, "lot": "A1", "expiry": calendar::expiry_date(),
+        "medicine": tablets("Examplol"),
+    });
+    let delivery = |note| json!({ "delivery_note": note, "lines": [line] });
+    staff.post("/v1/goods-in", delivery("N1")).await;
+    let receipt = staff.post("/v1/goods-in", delivery("N2")).await;
+    staff.post(DISPENSE, json!({ "patient": patient, "code": trace_code(1, 2).1, "lot": "A1" })).await;
+    staff.post(DISPENSE, request(&patient, &product, packs(1))).await;
+    staff.amend(&receipt, json!({ "lot": "B2" })).await;
+    assert_eq!(staff.try_erasure(&patient).await, "ok");
+    for lot in ["A1", "B2"] {
+        let list = staff.get(&format!("/v1/recalls/recipients?product={product}&lot={lot}")).await;
+        assert_eq!(list["totals"]["without_patient"], 2, "{lot}");
+    }
 }

@@ -112,7 +112,7 @@ pub(crate) fn settle_box(
 }
 
 /// Lists the boxes that were scanned under another number, but may be of a batch.
-pub(super) fn boxes(rows: &impl Readable, batch: &BatchKey) -> Result<Vec<PackId>> {
+pub(crate) fn boxes(rows: &impl Readable, batch: &BatchKey) -> Result<Vec<PackId>> {
     BOXES.under(rows, batch).keys().map(|key| Ok(key?.1)).collect()
 }
 

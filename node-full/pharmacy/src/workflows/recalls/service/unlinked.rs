@@ -3,7 +3,7 @@
 use super::selection::Selection;
 use crate::domain::{
     pack_history::HistoryReader,
-    restrictions::{letters::medicines::MedicineFinder, matching::Matcher},
+    restrictions::{letters::medicines::MedicineFinder, matching::Matcher, mixed},
     stock::{
         counted::{
             service::{dispensing::Dispensing, journal, totals},
@@ -71,13 +71,18 @@ impl Search<'_> {
         Ok(counts)
     }
 
-    /// Lists the selected packs that the member holds or has dispensed.
+    /// Lists the selected packs that the member holds or has dispensed, and the boxes that may be among them.
     fn held_packs(&self) -> Result<Vec<PackId>, Problem> {
         let MedicineFinder { index, member, .. } = self.finder;
         let mut packs = Vec::new();
         for product in self.selection.products() {
             let own = index.stock(Some(product), None)?.into_iter().filter(|row| row.member == *member);
-            let lots = self.included(product, own.map(|row| row.lot).collect::<BTreeSet<_>>())?;
+            let own: BTreeSet<_> = own.map(|row| row.lot).collect();
+            let mut lots = self.selected_lots(product)?;
+            for lot in &lots {
+                packs.extend(mixed::boxes(index.view(), &(*member, product.clone(), lot.clone()))?);
+            }
+            lots.retain(|lot| own.contains(lot));
             index.each_pack(product, &lots, |path, leaf| {
                 if index.pack_whereabouts(path, leaf)?.member == *member
                     && let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name)
@@ -94,46 +99,52 @@ impl Search<'_> {
         Ok(packs)
     }
 
-    /// Lists the IDs of such dispensings from counted stock.
+    /// Lists the IDs of such dispensings from counted stock, also from stock that a selected batch was mixed into.
     fn in_journal(&self) -> Result<Vec<Digest>, Problem> {
         let MedicineFinder { index, member, .. } = self.finder;
         let mut ids = Vec::new();
         for product in self.selection.products() {
-            let lots = index.lot_numbers_of(product)?.into_iter().filter(|lot| self.selection.may_cover(lot.as_str()));
-            for lot in self.included(product, lots)? {
+            let selected = self.selected_lots(product)?;
+            let mixes = mixed::of_product(index.view(), *member, product)?.into_iter();
+            let mixed = mixes.filter_map(|((.., wrong, (right, _)), _)| selected.contains(&right).then_some(wrong));
+            for lot in mixed.chain(selected.iter().cloned()).collect::<BTreeSet<_>>() {
                 for entry in totals::of_batch(index.view(), (*member, product.clone(), lot)) {
-                    ids.extend(self.unlinked_id(&entry?)?);
+                    ids.extend(self.unlinked_id(&entry?, &selected)?);
                 }
             }
         }
         Ok(ids)
     }
 
-    /// Returns the ID of the entry's dispensing, if some of it is still out and it has no patient.
-    fn unlinked_id(&self, entry: &JournalEntry) -> Result<Option<Digest>, Problem> {
+    /// Returns the ID of the entry's dispensing if it has no patient, is still out, and may be of a `selected` batch.
+    fn unlinked_id(&self, entry: &JournalEntry, selected: &[Lot]) -> Result<Option<Digest>, Problem> {
         let MedicineFinder { index, member, .. } = self.finder;
         let id = entry.details.dispensing.as_deref().filter(|_| entry.kind == EntryKind::Dispense);
         let Some(id) = id.and_then(from_hex).map(Digest) else { return Ok(None) };
         if self.records.is_request_linked(*member, &id)? {
             return Ok(None);
         }
-        let first = match Dispensing::find(index.view(), *member, &id)? {
-            Some(it) if it.newest_entry() == entry.number && it.returned < it.amount => it.entry,
-            Some(_) => return Ok(None),
+        let is_selected = |lot: &String| selected.iter().any(|it| it.as_str() == lot);
+        let (is_meant, first) = match Dispensing::find(index.view(), *member, &id)? {
+            Some(it) => {
+                let mut lots = it.possible_lots.iter().chain((it.newest_entry() == entry.number).then_some(&entry.lot));
+                (it.returned < it.amount && lots.any(is_selected), it.entry)
+            }
             // A box that the ledger refused after it was handed over.
-            None => entry.number,
+            None => (is_selected(&entry.lot), entry.number),
         };
         let booked = UnixMillis(journal::entry(index.view(), *member, first)?.time_ms);
         let time = late::real_time(index.view(), (*member, id), booked)?;
-        Ok(self.selection.passes(None, &format_time(time))?.then_some(id))
+        Ok((is_meant && self.selection.passes(None, &format_time(time))?).then_some(id))
     }
 
-    fn included(&self, product: &ProductCode, lots: impl IntoIterator<Item = Lot>) -> Result<Vec<Lot>, Problem> {
-        let matcher = Matcher::new(self.finder.index, self.finder.member);
-        let mut included = Vec::new();
-        for lot in lots {
-            included.extend(self.selection.include(matcher, &matcher.goods(product, Some(&lot))?)?.map(|_| lot));
+    fn selected_lots(&self, product: &ProductCode) -> Result<Vec<Lot>, Problem> {
+        let MedicineFinder { index, member, .. } = self.finder;
+        let matcher = Matcher::new(*index, *member);
+        let mut selected = Vec::new();
+        for lot in index.lot_numbers_of(product)?.into_iter().filter(|lot| self.selection.may_cover(lot.as_str())) {
+            selected.extend(self.selection.include(matcher, &matcher.goods(product, Some(&lot))?)?.map(|_| lot));
         }
-        Ok(included)
+        Ok(selected)
     }
 }
