@@ -122,6 +122,18 @@ fn to_half_width(c: char) -> char {
     }
 }
 
+/// The value of a cell in an exported list.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::exhaustive_enums, reason = "these are all the cell types")]
+pub enum CellValue {
+    /// Text. Codes are always written as text, even if they have only digits.
+    Text(String),
+    /// A numeric value.
+    Number(f64),
+    /// A date.
+    Day(Day),
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

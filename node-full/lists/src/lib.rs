@@ -69,6 +69,7 @@ mod xlsx_writer;
 
 pub use batch_text::{BatchPart, BatchText, read_batch_text};
 pub use catalogue::{CatalogueField, CatalogueOptions, CatalogueRow, ParsedCatalogue, ndc_base_gtin, read_catalogue};
+pub use cell::CellValue;
 pub use codes::{codes, gtin};
 #[doc(hidden)]
 pub use compat::*;
@@ -92,7 +93,7 @@ pub use stock::ListedQuantity;
 pub use terms::{ListedPrice, ListedTerms, own_product, plain_price};
 pub use uploaded::{UploadField, UploadedCode, UploadedList, uploaded_codes, uploaded_list};
 pub use value::{product_code, product_text};
-pub use write::{CellValue, ListFileFormat, ListWriter, write};
+pub use write::{ListFileFormat, ListWriter, write};
 
 use cell::RawTable;
 use columns::{ColumnLayout, Purpose};

@@ -2,13 +2,12 @@
 //! zeros.
 
 use crate::{
-    cell::escape_formula,
+    cell::{CellValue, escape_formula},
     date::format_day,
     error::{Code, ListError, Result},
     xlsx_writer::XlsxWriter,
 };
 use csv::{Terminator, WriterBuilder};
-use medproof_core::identity::Day;
 use std::{error::Error, mem};
 
 /// An output file format.
@@ -19,18 +18,6 @@ pub enum ListFileFormat {
     Csv,
     /// An Excel workbook.
     Xlsx,
-}
-
-/// The value of a cell in an exported list.
-#[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_enums, reason = "these are all the cell types")]
-pub enum CellValue {
-    /// Text. Codes are always written as text, even if they have only digits.
-    Text(String),
-    /// A numeric value.
-    Number(f64),
-    /// A date.
-    Day(Day),
 }
 
 /// A writer that returns a file in parts, so that neither its rows nor its bytes have to fit in memory.

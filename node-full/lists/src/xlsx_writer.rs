@@ -3,7 +3,7 @@
 //! The workbook libraries hold a sheet in memory or in an unencrypted temporary file. A month of a large hospital is too
 //! large for the first, and its references can identify patients.
 
-use crate::write::CellValue;
+use crate::cell::CellValue;
 use std::{
     io::{self, Write},
     mem,

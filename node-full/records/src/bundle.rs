@@ -1,8 +1,9 @@
 //! Parses FHIR bundles, which write patients and records either atomically (`transaction`) or independently (`batch`).
 
 use crate::{
-    FhirResource, FhirResourceType, FhirSearch, ResourceId, element, reference,
-    resource::{expected_format, invalid_element},
+    FhirResource, FhirResourceType, FhirSearch, ResourceId,
+    element::{self, expected_format, invalid_element},
+    reference,
 };
 use medproof_basics::{
     code::Code,

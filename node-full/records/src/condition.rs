@@ -4,9 +4,8 @@
 use crate::{
     AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, ResourceId,
     bundle::with_path_prefix,
-    element::{ScalarElement, shortened},
+    element::{ScalarElement, expected_format, shortened},
     reference::{self, rewrite_references},
-    resource::expected_format,
     tables::RecordTransaction,
 };
 use medproof_basics::{

@@ -137,6 +137,15 @@ const MAX_PATH_BYTES: usize = 255;
 /// Maximum nesting depth.
 const MAX_DEPTH: usize = 32;
 
+pub(crate) fn invalid_element(path: &str) -> NodeError {
+    NodeError::new(Code::RecordElement).with("name", shortened(path))
+}
+
+/// Returns an invalid-element error with an example of the expected format.
+pub(crate) fn expected_format(path: &str, example: &str) -> NodeError {
+    NodeError::new(Code::RecordElement).with("name", format!("{} ({example})", shortened(path)))
+}
+
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {

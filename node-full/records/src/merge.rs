@@ -8,7 +8,7 @@
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, PatientRecordStore, ResourceId, SearchParameter,
-    SearchValue, StoredResource, damaged, reference, resource::expected_format, rewrite_references,
+    SearchValue, StoredResource, damaged, element::expected_format, reference, rewrite_references,
     storage::ResourceMeta, tables::RecordTransaction,
 };
 use medproof_basics::{

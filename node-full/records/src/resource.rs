@@ -2,7 +2,7 @@
 
 use crate::{
     datatype::FhirDataType,
-    element::{self, JsonProperties, ScalarElement, shortened},
+    element::{self, JsonProperties, ScalarElement, expected_format, invalid_element, shortened},
     id::ResourceId,
     kind::{COMMON_ELEMENTS, FhirResourceType},
     prescription, reference,
@@ -162,15 +162,6 @@ impl FhirResource {
 fn missing_list(path: &str) -> Option<&str> {
     let first = path.split('.').next().filter(|first| LISTS.contains(first));
     first.or_else(|| path.ends_with(".given").then_some(path))
-}
-
-pub(crate) fn invalid_element(path: &str) -> NodeError {
-    NodeError::new(Code::RecordElement).with("name", shortened(path))
-}
-
-/// Returns an invalid-element error with an example of the expected format.
-pub(crate) fn expected_format(path: &str, example: &str) -> NodeError {
-    NodeError::new(Code::RecordElement).with("name", format!("{} ({example})", shortened(path)))
 }
 
 /// Returns the error for a dangling medication reference.

@@ -11,8 +11,7 @@ use medproof_interop::{
 };
 use medproof_ledger::{chain::Ledger, node::Node, pool::EventReceipt};
 use medproof_pharmacy::{
-    automation::{contracts, contracts::service::alerts::ContractAlerts},
-    domain::trade::service::orders::statement::StatementDelivery,
+    automation::contracts::{self, service::alerts::ContractAlerts},
     domain::{
         medicines::service::goods_events::GoodsEvents,
         restrictions::{
@@ -23,18 +22,24 @@ use medproof_pharmacy::{
             counted as bulk,
             counted::service::disputed_batches::BatchComparison,
             has_had,
-            inventory::service::{book, holds::HoldNotes, opened::OpenedPackList},
+            inventory::service::{book, held_packs::HoldNotes, opened::OpenedPackList},
         },
         suspects,
-        trade::service::{orders::index::OrderIndex, parties::StepsByMember, returns::ReturnAlerts},
+        trade::service::{
+            orders::{index::OrderIndex, statement::StatementDelivery},
+            parties::StepsByMember,
+            returns::ReturnAlerts,
+        },
     },
     queries::{explorer::service::hashes, stock::unwitnessed},
-    workflows::{dispensing::service::late_pack::MissingAgain, reports::forwarding},
     workflows::{
-        dispensing::service::{batch_correction::BatchCorrection, counted, counted_box::Identification},
+        dispensing::service::{
+            batch_correction::BatchCorrection, counted, counted_box::Identification, late_pack::MissingAgain,
+        },
         goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents,
         recalls::service::{alerts::HospitalAlerts, responses, review},
+        reports::forwarding,
         stocktakes::service::booking,
     },
 };

@@ -2,10 +2,10 @@
 
 use super::{
     CommandContext,
+    fhir_cells::patient_label,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
-    patient::patient_label,
     stock::{BatchArgs, QuantityArgs},
     table::{local_time_ms, table},
 };

@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    member::MemberInfoArgs,
+    member_info::MemberInfoArgs,
     output::{CommandOutput, Result},
 };
 use clap::Args;

@@ -11,7 +11,7 @@ use super::{
     approval::ApprovalArgs,
     confirm::ConfirmationArgs,
     labels::DisplayNameResolver,
-    member::MemberInfoArgs,
+    member_info::MemberInfoArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
     peer,
@@ -156,7 +156,7 @@ impl AdmitArgs {
             let request = node.post("/v1/members", &[("approval", "request")], &new)?;
             self.for_approval.pursue(context, request, "admit", &self.confirmation)?
         } else {
-            super::member::admitted(context, &new, node.post("/v1/members", &[], &new)?)?
+            super::member_info::admitted(context, &new, node.post("/v1/members", &[], &new)?)?
         };
         peer::add(&context.folder, &reply.peer)?;
         done.lines.push(output.phrase("done.invitation-peer", &[("address", &reply.peer)]));

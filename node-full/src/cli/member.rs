@@ -7,6 +7,7 @@ use super::{
     confirm::ConfirmationArgs,
     invitation::{AdmitArgs, InviteArgs},
     labels::DisplayNameResolver,
+    member_info::{MemberInfoArgs, admitted},
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     table::table,
@@ -73,23 +74,6 @@ pub(crate) struct AddMemberArgs {
     signature: String,
     #[command(flatten)]
     for_approval: ApprovalArgs,
-}
-
-/// A member's names and identifiers.
-#[derive(Clone, Debug, Args, serde::Deserialize, serde::Serialize)]
-pub(crate) struct MemberInfoArgs {
-    /// The name in Chinese.
-    #[arg(long)]
-    pub(super) name_zh: String,
-    /// The name in English.
-    #[arg(long)]
-    pub(super) name_en: String,
-    /// Its Global Location Number.
-    #[arg(long, default_value = "")]
-    pub(super) gln: String,
-    /// The domain of a web shop; may be given more than once.
-    #[arg(long = "domain")]
-    pub(super) domains: Vec<String>,
 }
 
 /// The member whose status changes, and the reason.
@@ -169,23 +153,6 @@ impl StatusChangeArgs {
             )
         })
     }
-}
-
-impl MemberInfoArgs {
-    /// Describes a new member, without its key.
-    pub(super) fn member(self, member: u32, roles: Vec<Role>) -> NewMember {
-        let Self { name_zh, name_en, gln, domains } = self;
-        NewMember { member, roles, name_zh, name_en, gln, domains, key: String::new(), signature: String::new() }
-    }
-}
-
-pub(super) fn admitted(context: &CommandContext, new: &NewMember, receipt: serde_json::Value) -> Result<CommandOutput> {
-    let labels = DisplayNameResolver::new(context);
-    context.output.recorded(
-        "done.member-add",
-        &[("member", &labels.member(new.member)), ("roles", &labels.roles(&new.roles))],
-        receipt,
-    )
 }
 
 fn list(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {

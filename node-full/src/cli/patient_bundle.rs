@@ -1,9 +1,9 @@
 //! `medproof patient record` with a FHIR bundle: reports what became of each entry.
 
 use super::{
+    fhir_cells::text,
     node_client::typed,
     output::{CommandOutput, Printer, Result, item_text},
-    patient::text,
 };
 use serde::Deserialize;
 use serde_json::Value;

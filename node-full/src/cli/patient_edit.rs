@@ -2,9 +2,10 @@
 
 use super::{
     confirm::ConfirmationArgs,
+    fhir_cells::{patient_cells, patient_label, text},
     node_client::NodeClient,
     output::{CommandOutput, Printer, Result},
-    patient::{identifier, patient_cells, patient_label, text},
+    patient::identifier,
     table::{local_time, table},
 };
 use clap::{ArgGroup, Args};

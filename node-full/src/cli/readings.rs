@@ -2,9 +2,9 @@
 
 use super::{
     CommandContext,
+    fhir_cells::{patient_cells, record_cells},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
-    patient::{patient_cells, record_cells},
     readings_import::ImportReadingsArgs,
     serials,
     table::{local_time_ms, table},

@@ -6,7 +6,7 @@ use super::{
     confirm::ConfirmationArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
-    recall::RecallCause,
+    recall_args::RecallCause,
     recall_letter_views as views, recall_patients,
     serials::read_file,
 };

@@ -7,7 +7,7 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
-    recall::{RecallCause, RecallTargetArgs},
+    recall_args::{RecallCause, RecallTargetArgs},
     recall_progress,
     table::{local_time_ms, table},
 };

@@ -2,9 +2,9 @@
 
 use super::{
     CommandContext,
+    fhir_cells::{patient_cells, record_cells, text},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
-    patient::{patient_cells, record_cells, text},
     stock_views,
     table::table,
 };

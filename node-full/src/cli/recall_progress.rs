@@ -5,7 +5,7 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
-    recall::{RecallEndingArgs, RecallTargetArgs},
+    recall_args::{RecallEndingArgs, RecallTargetArgs},
     recall_patients, stock_views,
     table::{local_time_ms, table},
 };

@@ -2,9 +2,9 @@
 
 use super::{
     CommandContext,
+    fhir_cells::patient_label,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
-    patient::patient_label,
     stock_reports::{PeriodArgs, word},
     stock_tables::Locations,
     table::table,

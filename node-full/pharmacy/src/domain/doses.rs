@@ -1,14 +1,13 @@
 //! Works out which of a member's goods a patient's record names.
 
+use super::restrictions::{
+    goods::{Extent, Goods},
+    letters::keys::{compared_info, keys_of},
+};
 use crate::domain::{
     medicines::service::{links, synonyms},
     prescriptions::codes,
-    restrictions::{
-        boxes,
-        letters::medicines::{compared_info, keys_of},
-        matching::{Extent, Goods},
-        usability::lot_in_record,
-    },
+    restrictions::{boxes, usability::lot_in_record},
     scanned,
 };
 use medproof_basics::{

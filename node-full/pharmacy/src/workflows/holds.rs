@@ -6,14 +6,17 @@ use crate::{
         restrictions::{spoiled, types::HoldReason},
         scanned,
         stock::{
-            counted::service::{Booking, checked_text, holds, location},
+            counted::service::{Booking, book_holds, checked_text, location},
             inventory::{
                 service::holds as pack_holds,
                 types::quarantine::{HoldLine, HoldRelease, HoldsPlaced, NewHolds},
             },
         },
     },
-    workflows::packs::service::{self as packs, ActionRequest, RequestItem},
+    workflows::packs::{
+        service as packs,
+        service::{ActionRequest, RequestItem},
+    },
 };
 use medproof_basics::{caller::Caller, messages::Language};
 use medproof_core::hash::Digest;
@@ -46,7 +49,7 @@ pub async fn place(
     let (serialised, counted): (Vec<_>, Vec<_>) =
         block_in_place(|| request.lines.iter().enumerate().partition(|(_, line)| is_on_ledger(node, line)));
     let booking = Booking { member: call.caller.member, staff: &call.caller.subject, request: call.id };
-    block_in_place(|| holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
+    block_in_place(|| book_holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
     let mut problems = vec![None; request.lines.len()];
     if serialised.is_empty() {
         return Ok(HoldsPlaced { problems, is_pending: false });
@@ -117,7 +120,7 @@ fn add_reason(node: &Node, caller: &Caller, codes: &[&str], reason: HoldReason) 
 /// Ends one hold in the member's books. Other holds on the same stock stay.
 pub fn release(node: &Node, caller: &Caller, id: &str, request: &HoldRelease) -> Result<(), Problem> {
     let reason = checked_text("reason", Some(&request.reason))?.ok_or_else(|| invalid::missing("reason"))?;
-    match holds::release_where(node, caller, Some(&reason), |_, hold| hold.id == id)? {
+    match book_holds::release_where(node, caller, Some(&reason), |_, hold| hold.id == id)? {
         0 => Err(Problem::new(Rule::HoldNone)),
         _ => Ok(()),
     }

@@ -18,9 +18,8 @@ use crate::{
     FhirResource, FhirResourceType, ResourceId,
     coding::{ATC, product_in},
     dispensing_notes::PRESCRIPTION_EXTENSION,
-    element::ScalarElement,
+    element::{ScalarElement, expected_format, invalid_element},
     reference,
-    resource::{expected_format, invalid_element},
 };
 use medproof_basics::{error::Result, messages::Language};
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@
 
 use super::{
     boxes,
-    holds::{self, Hold},
+    quarantines::{self, Hold},
 };
 use medproof_basics::{
     db::{Scope, Table, Transaction},
@@ -86,8 +86,8 @@ impl Job for ReturnInspection<'_> {
         let faulty = block_in_place(|| faulty_packs(&LedgerIndex::new(&self.0.node.view()), at))?;
         let mut is_done = true;
         for (packs, hold) in [(suspect, Hold::Suspect), (faulty, Hold::Contract)] {
-            for chunk in packs.chunks(holds::BATCH_SIZE) {
-                is_done &= holds::quarantine(self.0, *member, chunk, hold).await?;
+            for chunk in packs.chunks(quarantines::BATCH_SIZE) {
+                is_done &= quarantines::quarantine(self.0, *member, chunk, hold).await?;
             }
         }
         Ok(is_done.then_some(()))

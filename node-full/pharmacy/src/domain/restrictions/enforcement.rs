@@ -5,7 +5,6 @@
 
 use super::{
     boxes,
-    holds::{self, Hold},
     letters::{
         medicines::MedicineFinder,
         orders, pack_orders, store,
@@ -16,6 +15,7 @@ use super::{
     mixed::MIXES,
     notices,
     publication::{self, Batch},
+    quarantines::{self, Hold},
     restricted::{self, RestrictedLots},
     safety_list::lines,
     usability::{Restriction, Usability},
@@ -177,8 +177,8 @@ fn recalled_boxes(node: &Node, member: MemberId) -> Result<BTreeSet<PackId>> {
 /// Quarantines the packs on hand, and marks the dispensed ones. Returns true once the ledger shows both.
 async fn block_packs(submitter: Submitter<'_>, member: MemberId, packs: &[PackId]) -> Result<bool> {
     let mut is_done = true;
-    for packs in packs.chunks(holds::BATCH_SIZE) {
-        is_done &= holds::quarantine(submitter, member, packs, Hold::Notice).await?;
+    for packs in packs.chunks(quarantines::BATCH_SIZE) {
+        is_done &= quarantines::quarantine(submitter, member, packs, Hold::Notice).await?;
     }
     if is_done {
         publication::mark_serials(submitter, member, packs).await?;
@@ -224,7 +224,7 @@ impl Job for NoticeRelease<'_> {
                 || boxes::is_under_suspicion(index, *member, pack)?
                 || is_recalled(node, index, &(*member, pack.product.clone(), leaf.lot))?)
         };
-        let is_done = holds::release(self.0, *member, is_pack_recalled).await?;
+        let is_done = quarantines::release(self.0, *member, is_pack_recalled).await?;
         publication::unmark_serials(self.0, *member, is_pack_recalled).await?;
         let mut ended =
             (&blocked_boxes(node, *member)? - &block_in_place(|| recalled_boxes(node, *member))?).into_iter();
@@ -282,8 +282,8 @@ async fn enforce(submitter: Submitter<'_>, batch: &Batch, details: (Severity, Re
         return Ok(true);
     }
     let mut is_done = true;
-    for packs in block_in_place(|| unquarantined(node, batch))?.chunks(holds::BATCH_SIZE) {
-        is_done &= holds::quarantine(submitter, batch.0, packs, Hold::Notice).await?;
+    for packs in block_in_place(|| unquarantined(node, batch))?.chunks(quarantines::BATCH_SIZE) {
+        is_done &= quarantines::quarantine(submitter, batch.0, packs, Hold::Notice).await?;
     }
     // Without a quorum the quarantine is queued, and publishing would only wait again.
     if is_done {
@@ -362,7 +362,7 @@ fn unquarantined(node: &Node, batch: &Batch) -> Result<Vec<PackId>> {
     if !stock(node, batch)?.iter().any(is_in_stock) {
         return Ok(Vec::new());
     }
-    holds::unquarantined(&LedgerIndex::new(&node.view()), batch.0, &batch.1, std::slice::from_ref(&batch.2))
+    quarantines::unquarantined(&LedgerIndex::new(&node.view()), batch.0, &batch.1, std::slice::from_ref(&batch.2))
 }
 
 /// The boxes from mixed stock that the ledger shows as recalled.

@@ -10,7 +10,7 @@ use super::{
         types::{LetterLine, RecallLetter},
         unidentified,
     },
-    restricted::{self, RestrictedLots},
+    restricted::{self, RestrictedBatch, RestrictedLots},
 };
 use crate::domain::medicines::service::{links, own};
 use medproof_basics::{
@@ -18,16 +18,13 @@ use medproof_basics::{
     error::Result,
 };
 use medproof_core::{
-    identity::{Lot, MemberId, ProductCode},
+    identity::{MemberId, ProductCode},
     log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{history, projection::Projected};
 use medproof_rules::body::number;
 use std::collections::{BTreeSet, HashSet};
-
-/// A restricted batch, or without a number a whole medicine.
-pub(crate) type RestrictedBatch = (ProductCode, Option<Lot>);
 
 /// The recalls that have been compared with all medicines.
 #[derive(Default)]

@@ -3,9 +3,10 @@
 
 use super::{
     boxes,
+    goods::{Extent, Goods},
     letters::{
         brands,
-        medicines::{compared_info, is_decided, keys_of},
+        keys::{compared_info, is_decided, keys_of},
         store::{self, LineInForce, ORDERED, order_key},
         types::{LetterKind, LetterLine, LineRule},
     },
@@ -23,7 +24,6 @@ use medproof_basics::{
 use medproof_core::{
     coverage::{Coverage, ItemLabel, LotKey, RecallScope},
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
-    info::ProductInfo,
 };
 use medproof_ledger::index::LedgerIndex;
 use std::collections::BTreeSet;
@@ -33,31 +33,6 @@ use std::collections::BTreeSet;
 pub(crate) struct Matcher<'a> {
     index: LedgerIndex<'a>,
     member: MemberId,
-}
-
-/// Goods of one medicine.
-#[derive(Clone, Default)]
-pub(crate) struct Goods {
-    /// The member's codes for the medicine, starting with the one on the goods.
-    pub(crate) products: Vec<ProductCode>,
-    /// The batch number as it is spelt.
-    pub(crate) lot: Option<Lot>,
-    pub(crate) label: ItemLabel,
-    pub(crate) extent: Extent,
-    /// The details of a medicine that the ledger does not have yet.
-    pub(crate) info: Option<ProductInfo>,
-}
-
-/// The amount of goods that a question is about.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Extent {
-    /// A whole batch, which a recalled serial does not block.
-    #[default]
-    Batch,
-    /// Units that somebody wants to receive or hand out.
-    Units,
-    /// Units that a patient has got.
-    Given,
 }
 
 /// A test of a letter's line.
@@ -273,19 +248,6 @@ impl<'a> Matcher<'a> {
             }
         }
         Ok(is_ordered)
-    }
-}
-
-impl Goods {
-    /// Narrows a batch to some of its units.
-    pub(crate) fn units(mut self, serial: Option<Serial>) -> Self {
-        self.label.serial = serial;
-        Self { extent: Extent::Units, ..self }
-    }
-
-    fn spellings(&self) -> impl Iterator<Item = (&ProductCode, Lot)> {
-        let lots = || self.lot.iter().flat_map(own::spellings);
-        self.products.iter().flat_map(move |product| lots().map(move |lot| (product, lot)))
     }
 }
 

@@ -4,14 +4,15 @@ pub mod arrivals;
 pub mod blocking;
 pub(crate) mod boxes;
 pub mod enforcement;
+pub(crate) mod goods;
 pub mod handed_over;
-pub mod holds;
 pub mod letters;
 pub(crate) mod lookalikes;
 pub(crate) mod matching;
 pub(crate) mod mixed;
 pub mod notices;
 pub(crate) mod publication;
+pub mod quarantines;
 pub(crate) mod reported_serials;
 pub mod restricted;
 pub mod safety_list;
@@ -19,3 +20,6 @@ pub(crate) mod spoiled;
 pub mod stock_holds;
 pub mod types;
 pub mod usability;
+
+// The released name.
+pub use quarantines as holds;

@@ -1,12 +1,13 @@
 //! Makes a member's recall provable: it reports the batch, and marks the packs that it has dispensed.
 
 use super::{
-    boxes, holds,
+    boxes,
     letters::{
         medicines::MedicineFinder,
         types::{LetterKind, LetterLine, LetterStatus, RecallLetter},
     },
     matching::Matcher,
+    quarantines,
     safety_list::lines,
     types::Publication,
     usability::{Restriction, Usability},
@@ -55,7 +56,7 @@ pub(super) async fn publish(
     send_marks(submitter, *member, &block_in_place(|| dispensed(node, &key, false))?, true).await?;
     if needs_report(node, &LedgerIndex::new(&node.view()), &key)? {
         let act = Act::LotReport(LotReport { product: product.clone(), lot: lot.clone(), severity, reason });
-        holds::send(submitter, *member, &EventBody::new(Digest::ZERO, act)).await?;
+        quarantines::send(submitter, *member, &EventBody::new(Digest::ZERO, act)).await?;
     }
     Ok(())
 }
@@ -75,7 +76,7 @@ pub(super) async fn withdraw(submitter: Submitter<'_>, key: &Batch) -> Result {
     send_marks(submitter, member, &lifted, false).await?;
     if LedgerIndex::new(&node.view()).recall_reports(&product, &lot)?.of_member(member).is_some() {
         let act = Act::LotReportWithdraw(LotHold { product, lot, reason: HoldReason::Cleared });
-        holds::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
+        quarantines::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
     }
     node.db().write(member, |tx| PUBLISHED.remove(tx, key))
 }
@@ -201,10 +202,10 @@ fn remember_marks(node: &Node, member: MemberId, packs: &[EventPackRef]) -> Resu
 }
 
 async fn send_marks(submitter: Submitter<'_>, member: MemberId, packs: &[EventPackRef], is_recalled: bool) -> Result {
-    for packs in packs.chunks(holds::BATCH_SIZE) {
+    for packs in packs.chunks(quarantines::BATCH_SIZE) {
         let fields = PackRecall { items: EventItems { packs: packs.to_vec(), ..EventItems::new(Capacity::Holder) } };
         let act = if is_recalled { Act::PackRecall(fields) } else { Act::PackRecallLift(fields) };
-        holds::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
+        quarantines::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
     }
     Ok(())
 }

@@ -58,3 +58,6 @@ pub(crate) fn is_recalled(state: StateCode) -> bool {
 }
 
 const LOTS: Table<(ProductCode, Lot), ()> = Table::new("restricted-lot");
+
+/// A restricted batch, or without a number a whole medicine.
+pub(crate) type RestrictedBatch = (ProductCode, Option<Lot>);

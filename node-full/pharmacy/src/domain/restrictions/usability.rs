@@ -5,9 +5,10 @@
 
 use super::{
     boxes,
+    goods::Goods,
     letters::types::LineRule,
     lookalikes,
-    matching::{self, Goods, Hit, Matcher},
+    matching::{self, Hit, Matcher},
     mixed,
     restricted::is_recalled,
     safety_list::orders,

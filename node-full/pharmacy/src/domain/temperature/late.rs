@@ -4,7 +4,7 @@ use super::has_excursion;
 use crate::domain::{
     restrictions::{stock_holds::StoredHold, types::HoldReason},
     stock::{
-        counted::service::{batch::Batch, holds::hold_on_hand, writer::JournalWriter},
+        counted::service::{batch::Batch, book_holds::hold_on_hand, writer::JournalWriter},
         inventory::service::book::Location,
         late::LateEntry,
     },

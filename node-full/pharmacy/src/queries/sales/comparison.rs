@@ -1,8 +1,8 @@
 //! Compares a period's dispensings with the trace codes that the hospital's system has uploaded. The list is not stored.
 
 use super::{
+    books::Books,
     dispensings::Sales,
-    movements::Books,
     types::{FindingKind, Progress, SaleKind, SaleLine, TraceCodeComparison, TraceCodeFinding},
 };
 use crate::domain::{pack_history::HistoryReader, scanned, stock::inventory::service::balance::Period};

@@ -4,8 +4,9 @@
 //! are read for one page or one part of a file at a time.
 
 use super::{
+    books::Books,
     handovers::{self, Handover},
-    movements::{Books, MedicineHistory, Posting},
+    movements::{MedicineHistory, Posting},
     page::{PagePart, Place, SalePage},
     resized::LineSize,
     types::{SaleLine, SaleList},
@@ -155,9 +156,7 @@ impl Sales {
         let row = books.book.card_row(key, sale.time, sale.position)?;
         let per_pack = |value: UnitValue| value.per_pack(contents.size(), currency).to_string();
         let mut found = Vec::new();
-        for Handover { kind, pack, lot, units, staff, sold_at, link, .. } in
-            handovers::read(books, &row, *size, sale.units)?
-        {
+        for Handover { kind, pack, lot, units, staff, sold_at, link, .. } in size.handovers(books, &row, sale.units)? {
             let price = books.price(Some(prices), sold_at, contents)?;
             let expiry = match expiries.entry((key.product.clone(), lot.clone())) {
                 Entry::Occupied(known) => known.into_mut(),

@@ -1,10 +1,6 @@
 //! Resolves a dispensing or reversal on the stock card into its packs, and finds the dispensing that a reversal undoes.
 
-use super::{
-    movements::{Books, Movement, position},
-    resized::LineSize,
-    types::SaleKind,
-};
+use super::{books::Books, types::SaleKind};
 use crate::domain::{
     pack_history::{DispensingEvent, HistoryReader},
     prices::Position,
@@ -43,40 +39,13 @@ pub(crate) struct Handover {
     pub(crate) link: DispensingKey,
 }
 
-/// Returns the position that decides a movement's selling price.
-pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position> {
-    let own = position(&movement.row);
-    if !refers_back(books, &movement.row, movement.flows.dispensed)? {
-        return Ok(own);
-    }
-    Ok(of_movement(books, movement)?.first().map_or(own, |found| found.sold_at))
-}
-
 /// Returns true if a row that dispensed `units` reverses or corrects an earlier one.
 pub(super) fn refers_back(books: &Books, row: &CardRow, units: i64) -> Result<bool> {
     Ok(units <= 0
         || !row.key.is_serialised && Correction::of_entry(books.book.rows(), books.member, row.position)?.is_some())
 }
 
-/// Lists the handovers of a movement.
-pub(super) fn of_movement(books: &Books, movement: &Movement) -> Result<Vec<Handover>> {
-    read(books, &movement.row, movement.size, movement.flows.dispensed)
-}
-
-/// Lists the handovers of a row that dispensed `units`. For an event, these are all of its batch, at any location.
-pub(super) fn read(books: &Books, row: &CardRow, size: LineSize, units: i64) -> Result<Vec<Handover>> {
-    let mut handovers = of_row(&books.book, books.member, row, units)?;
-    // The dispensing that empties a pack of an earlier size has the difference.
-    for it in handovers.iter_mut().filter(|_| size.is_resized) {
-        let lacking = size.lacking(books, it.pack.as_slice(), LeafIndex(row.position))?;
-        if size.is_sold(books, row, lacking)? {
-            it.units += row.movements.packs.dispensed.signum() * lacking;
-        }
-    }
-    Ok(handovers)
-}
-
-/// Like [`read`], in the units that the ledger has.
+/// Lists the handovers of a row that dispensed `units`, in the units that the ledger has.
 pub(crate) fn of_row(book: &StockBook, member: MemberId, row: &CardRow, units: i64) -> Result<Vec<Handover>> {
     if row.key.is_serialised { of_event(book, member, row) } else { Ok(vec![of_entry(book, member, row, units)?]) }
 }

@@ -3,6 +3,7 @@
 //! Only closed months are stored. The rest follows from the stock book, so it covers every route and every kind of stock.
 
 mod batch_account;
+mod books;
 mod closing;
 pub mod comparison;
 pub mod dispensings;

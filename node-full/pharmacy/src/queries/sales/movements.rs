@@ -5,7 +5,8 @@
 
 use super::{
     batch_account::BatchAccount,
-    handovers,
+    books::{Books, position},
+    handovers::{self, Handover},
     holding::{Amount, Holding, difference},
     origin::{Origin, OriginReader, Purchase},
     removals::{Removal, RemovalKind},
@@ -13,54 +14,31 @@ use super::{
     types::SaleKind,
 };
 use crate::domain::{
-    medicines::{
-        service::{links, past_links::PastLinks},
-        types::quantity::PackContents,
-    },
+    medicines::types::quantity::PackContents,
     money::UnitValue,
     prices::{
         Position, Price,
-        costs::{self, Amendment, CostChange, EnteredCosts, OPENING_RECEIPTS, ReceivedBatch},
+        costs::{Amendment, CostChange, EnteredCosts, OPENING_RECEIPTS, ReceivedBatch},
         selling::PriceHistory,
     },
-    settings,
     stock::{
         counted::service::batch::signed,
         inventory::{
-            service::{
-                balance::{self, Period},
-                book::{CardRow, StockBook, StockKey},
-            },
+            service::book::{CardRow, StockKey},
             types::balance::StockFlows,
         },
     },
-    trade::service::orders::index::Orders,
 };
 use medproof_core::{
     coverage::{LotKey, is_same_lot},
     header::UnixMillis,
-    identity::{MemberId, PackId, ProductCode},
+    identity::{PackId, ProductCode},
 };
-use medproof_ledger::node::Node;
 use medproof_platform::api::problem::Problem;
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
     mem::discriminant,
-    ops::Range,
 };
-
-/// A member's books for one period.
-pub(super) struct Books {
-    pub(super) book: StockBook,
-    pub(super) member: MemberId,
-    pub(super) currency: String,
-    pub(super) orders: Orders,
-    /// The links at the end of the period.
-    pub(super) links: PastLinks,
-    pub(super) times: Range<UnixMillis>,
-    /// The closing stock of each line that had stock or moved, by the medicine's main code.
-    pub(super) medicines: BTreeMap<ProductCode, Vec<(StockKey, i64)>>,
-}
 
 /// A batch under any of its medicine's codes: the number in upper case, and the pack size.
 pub(super) type BatchKey = (String, u64);
@@ -129,62 +107,6 @@ pub(super) enum Posting<'a> {
 }
 
 impl Books {
-    /// Opens the books, for all medicines or for one.
-    pub(super) fn open(
-        node: &Node,
-        member: MemberId,
-        period: Period,
-        only: Option<&ProductCode>,
-    ) -> Result<Self, Problem> {
-        let mut books = Self::without_medicines(node, member, period)?;
-        for product in costs::amended_products(books.book.rows(), member, &books.times)? {
-            books.medicines.entry(books.main_code(&product)?).or_default();
-        }
-        for (key, [_, units]) in balance::figures(&books.book, period.from, period.to)? {
-            books.medicines.entry(books.main_code(&key.product)?).or_default().push((key, units.on_hand));
-        }
-        if let Some(main) = only.map(|product| books.medicine(product)).transpose()? {
-            books.medicines.retain(|code, _| *code == main);
-        }
-        Ok(books)
-    }
-
-    /// Like [`Self::open`], but leaves it to the caller to add `medicines`.
-    pub(super) fn without_medicines(node: &Node, member: MemberId, period: Period) -> Result<Self, Problem> {
-        let book = StockBook::open(node, member)?;
-        let times = period.times(node);
-        let links = PastLinks::before(&book.index(), member, times.end)?;
-        let currency = settings::read(book.rows(), member)?.currency;
-        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines: BTreeMap::new() })
-    }
-
-    /// Returns the main code of a product's medicine.
-    pub(super) fn main_code(&self, product: &ProductCode) -> Result<ProductCode, Problem> {
-        Ok(self.links.main_code(&links::canonical(&self.book.index(), product)?).clone())
-    }
-
-    /// Like [`Self::main_code`], but refuses an unknown product.
-    pub(super) fn medicine(&self, product: &ProductCode) -> Result<ProductCode, Problem> {
-        self.book.index().product(product)?.ok_or_else(|| Problem::new(medproof_rules::Rule::ProductAbsent))?;
-        self.main_code(product)
-    }
-
-    /// Reads the selling prices of a product.
-    pub(super) fn prices(&self, code: &ProductCode) -> Result<PriceHistory, Problem> {
-        Ok(PriceHistory::read(&self.book.index(), self.member, &self.links.products(code))?)
-    }
-
-    /// Returns the selling price of one base unit at a position.
-    pub(super) fn price(
-        &self,
-        prices: Option<&PriceHistory>,
-        at: Position,
-        contents: PackContents,
-    ) -> Result<Option<UnitValue>, Problem> {
-        let price = prices.map_or(Ok(None), |prices| prices.at(self.book.rows(), self.member, at))?;
-        Ok(price.and_then(|it| it.unit_value(contents, &self.currency)))
-    }
-
     /// Chooses the column for a receipt's goods. A change to the opening stock of an earlier period is a correction.
     fn received(
         &self,
@@ -483,10 +405,10 @@ impl Batch {
 
     /// Returns the cost of a dispensing, which is the current one, or for a reversal that of its dispensing.
     fn sale_cost(&mut self, books: &Books, movement: &Movement) -> Result<Option<UnitValue>, Problem> {
-        let (sold_at, current) = (handovers::sold_at(books, movement)?, self.account.holding.cost);
+        let (sold_at, current) = (sold_at(books, movement)?, self.account.holding.cost);
         let is_earlier = |at: &Position| discriminant(at) == discriminant(&sold_at) && *at <= sold_at;
         let is_return = sold_at != position(&movement.row)
-            && handovers::of_movement(books, movement)?.iter().any(|it| it.kind == SaleKind::Return);
+            && of_movement(books, movement)?.iter().any(|it| it.kind == SaleKind::Return);
         // A dispensing from a corrected batch is out of order, and has a cost of its own.
         if movement.flows.dispensed > 0 && sold_at != position(&movement.row) && !is_return {
             self.moved_costs.insert(sold_at, current);
@@ -503,11 +425,6 @@ impl Batch {
     }
 }
 
-/// Returns the place of a row in the books.
-pub(super) const fn position(row: &CardRow) -> Position {
-    if row.key.is_serialised { Position::Log(row.position) } else { Position::Journal(row.position) }
-}
-
 /// A receiver of each posting, with its batch and its product's selling prices.
 pub(super) type Post<'a> = dyn FnMut(&BatchKey, Option<&PriceHistory>, Posting<'_>) -> Result<(), Problem> + 'a;
 
@@ -517,3 +434,17 @@ pub(super) fn batch_key(key: &StockKey, contents: PackContents) -> BatchKey {
 
 /// Maximum time by which the block of a receipt's packs can seem older than the receipt.
 const MAX_CLOCK_SKEW_MS: u64 = 24 * 3_600_000;
+
+/// Returns the position that decides a movement's selling price.
+pub(super) fn sold_at(books: &Books, movement: &Movement) -> Result<Position, Problem> {
+    let own = position(&movement.row);
+    if !handovers::refers_back(books, &movement.row, movement.flows.dispensed)? {
+        return Ok(own);
+    }
+    Ok(of_movement(books, movement)?.first().map_or(own, |found| found.sold_at))
+}
+
+/// Lists the handovers of a movement.
+pub(super) fn of_movement(books: &Books, movement: &Movement) -> Result<Vec<Handover>, Problem> {
+    Ok(movement.size.handovers(books, &movement.row, movement.flows.dispensed)?)
+}

@@ -1,6 +1,6 @@
 //! Finds the receipt and the cost behind a row of the stock card.
 
-use super::movements::{Books, position};
+use super::books::{Books, position};
 use crate::domain::{
     medicines::types::quantity::PackContents,
     money::UnitValue,

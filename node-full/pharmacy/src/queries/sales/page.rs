@@ -1,8 +1,9 @@
 //! Finds one page of a period's dispensings, newest first, without reading the rest of the period.
 
 use super::{
+    books::Books,
     handovers,
-    movements::{Books, MedicineHistory, batch_key},
+    movements::{MedicineHistory, batch_key},
     resized::LineSize,
 };
 use crate::domain::stock::inventory::service::{

@@ -4,7 +4,7 @@
 //! A customer's return that is sent back to it is sold again, at the same price.
 
 use super::{
-    movements::{Books, position},
+    books::{Books, position},
     origin::OriginReader,
     resales::Resales,
 };

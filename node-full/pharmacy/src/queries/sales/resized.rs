@@ -3,7 +3,10 @@
 //!
 //! The ledger keeps the units with which each pack moved. So a pack of an earlier size counts with the difference.
 
-use super::{handovers, movements::Books};
+use super::{
+    books::Books,
+    handovers::{self, Handover},
+};
 use crate::domain::{
     medicines::{
         service::{links, own},
@@ -105,9 +108,22 @@ impl LineSize {
         Ok(StockFlows { adjusted: still_lacking - lacking, ..scale(still_lacking, count) })
     }
 
+    /// Lists the handovers of a row that dispensed `units`. For an event, these are all of its batch, at any location.
+    pub(super) fn handovers(self, books: &Books, row: &CardRow, units: i64) -> Result<Vec<Handover>> {
+        let mut handovers = handovers::of_row(&books.book, books.member, row, units)?;
+        // The dispensing that empties a pack of an earlier size has the difference.
+        for it in handovers.iter_mut().filter(|_| self.is_resized) {
+            let lacking = self.lacking(books, it.pack.as_slice(), LeafIndex(row.position))?;
+            if self.is_sold(books, row, lacking)? {
+                it.units += row.movements.packs.dispensed.signum() * lacking;
+            }
+        }
+        Ok(handovers)
+    }
+
     /// Returns true if the `lacking` units of a pack went with the dispensing that a row makes or undoes. If staff took single
     /// units, the others may still be in the pack, so they are a loss until a stocktake finds them.
-    pub(super) fn is_sold(self, books: &Books, row: &CardRow, lacking: i64) -> Result<bool> {
+    fn is_sold(self, books: &Books, row: &CardRow, lacking: i64) -> Result<bool> {
         if lacking <= 0 {
             return Ok(true);
         }
@@ -119,7 +135,7 @@ impl LineSize {
     }
 
     /// Sums the units by which these packs were smaller just before `position`.
-    pub(super) fn lacking(self, books: &Books, packs: &[PackId], position: LeafIndex) -> Result<i64> {
+    fn lacking(self, books: &Books, packs: &[PackId], position: LeafIndex) -> Result<i64> {
         let (index, mut past) = (books.book.index(), PastContents::default());
         let of_pack = |pack| Ok(signed(self.contents.size()) - i64::from(past.replay(&index, pack, position)?.0));
         packs.iter().map(of_pack).sum()

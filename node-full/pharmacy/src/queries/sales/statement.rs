@@ -1,9 +1,9 @@
 //! The exact figures of each batch in a period, and the joining of periods.
 
 use super::{
-    handovers,
+    books::Books,
     holding::{Amount, difference},
-    movements::{BatchKey, Books, MedicineHistory, Posting},
+    movements::{self, BatchKey, MedicineHistory, Posting},
     types::ValueColumns,
 };
 use crate::domain::{
@@ -139,7 +139,7 @@ fn figures(
             Posting::Loss(units, amount) => row.losses.subtract(units, amount),
             Posting::Shipment(units, amount, price) => sell(-units, amount, price),
             Posting::Sale(movement, amount, _) => {
-                let price = books.price(prices, handovers::sold_at(books, movement)?, movement.size.contents)?;
+                let price = books.price(prices, movements::sold_at(books, movement)?, movement.size.contents)?;
                 sell(movement.flows.dispensed, amount, price);
             }
             Posting::VoidSale(_) => {}

@@ -4,8 +4,8 @@
 //! such months, and each part opens with the stock that the one before closed with.
 
 use super::{
+    books::Books,
     closing::{self, ClosedMonth},
-    movements::Books,
     statement::{Statement, Sum},
     types::{MonthClose, NewMonthClose, StockValue, ValueColumns, ValueFigure, ValueRow, ValueSum},
 };

@@ -11,7 +11,7 @@ use crate::domain::{
         counted::service::{batch::Batch, location},
         inventory::service::{
             book::{Location, StockBook},
-            holds,
+            held_packs,
         },
     },
 };
@@ -64,7 +64,7 @@ fn collect(
 ) -> Result<BTreeMap<LineKey, Vec<Line>>, Problem> {
     let index = book.index();
     let mut held = BTreeMap::<_, u64>::new();
-    for pack in holds::packs_on_hold(node, book.rows(), member)? {
+    for pack in held_packs::packs_on_hold(node, book.rows(), member)? {
         if let Some(booked) = book.pack(&pack.pack)?.filter(|booked| booked.is_on_hand()) {
             *held.entry((pack.pack.product, booked.lot, booked.location)).or_default() += u64::from(booked.units);
         }

@@ -3,7 +3,7 @@
 use super::import;
 use crate::domain::stock::{
     counted as bulk,
-    inventory::service::holds::{HoldNotes, packs_on_hold},
+    inventory::service::held_packs::{HoldNotes, packs_on_hold},
 };
 use medproof_basics::{
     error::Result,

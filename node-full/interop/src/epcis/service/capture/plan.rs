@@ -28,7 +28,7 @@ use medproof_ledger::{
     pool::EventBundle,
 };
 use medproof_pharmacy::domain::{
-    restrictions::{blocking, holds},
+    restrictions::{blocking, quarantines},
     trade::service::returns,
 };
 use medproof_platform::submit::role;
@@ -264,7 +264,7 @@ impl CapturePlanner<'_> {
             || mapped.wishes.iter().any(|wish| wish.kind == LedgerEventKind::Quarantine)
         {
             // The packs may be in quarantine for a recall notice already. Lifting it must not release them now.
-            holds::keep_items_in_quarantine(self.node, self.request.member(), event.items())
+            quarantines::keep_items_in_quarantine(self.node, self.request.member(), event.items())
                 .map_err(PlanError::Internal)?;
         }
         let mut intents = Vec::with_capacity(mapped.wishes.len());

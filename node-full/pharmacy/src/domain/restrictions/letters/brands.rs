@@ -1,12 +1,12 @@
 //! Finds the lines that may mean goods although they share no name, by their [profiles](super::profile).
 
 use super::{
-    medicines::is_decided,
+    keys::is_decided,
     profile::MedicineProfile,
     store::{self, LineInForce},
     types::LetterLine,
 };
-use crate::domain::{medicines::service::own, restrictions::matching::Goods};
+use crate::domain::{medicines::service::own, restrictions::goods::Goods};
 use medproof_basics::error::Result;
 use medproof_core::identity::MemberId;
 use medproof_ledger::index::LedgerIndex;

@@ -5,7 +5,7 @@ use super::{
     store,
     types::{LetterLine, LineRule, RecallLetter},
 };
-use crate::domain::restrictions::{lookalikes::RestrictedBatch, restricted::is_recalled};
+use crate::domain::restrictions::restricted::{RestrictedBatch, is_recalled};
 use medproof_basics::{
     error::Result,
     identifiers::{parse_product, product_text},

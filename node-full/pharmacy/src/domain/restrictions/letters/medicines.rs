@@ -1,9 +1,10 @@
 //! Finds the products that a line is about, or may be about.
 
 use super::{
+    keys::{compared_info, is_decided, keys_of, licence_keys, name_keys, product_key},
     profile::MedicineProfile,
     profile_index::ProfileIndex,
-    resemblance::{is_typo, may_be_other_pack_size},
+    resemblance::is_typo,
     store::{self, LineInForce},
     types::{LetterLine, NewLetterLine, RecallLetter},
     unidentified::{ComparedProduct, is_nameless},
@@ -359,81 +360,6 @@ impl<'a> MedicineFinder<'a> {
     }
 }
 
-/// Returns a product's details, with the generic name that staff have given to its brand.
-pub(crate) fn compared_info(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    product: &ProductCode,
-) -> Result<Option<ProductInfo>> {
-    own::info(index, member, product)?.map(|info| synonyms::expand(index.view(), member, &info)).transpose()
-}
-
-/// Returns the keys by which a line without its code may mean a product.
-pub(crate) fn keys_of(product: &ProductCode, info: Option<&ProductInfo>) -> BTreeSet<String> {
-    let of_details = info.into_iter().flat_map(|info| [name_keys(info), licence_keys(info, name_keys(info))].concat());
-    of_details.chain(medicine_keys::of_code(product)).chain([product_key(product)]).collect()
-}
-
-/// Returns the key by which a line may mean this very product.
-pub(crate) fn product_key(product: &ProductCode) -> String {
-    format!("product {}", product_text(product))
-}
-
-/// Returns true if the line names or rules out one of a medicine's `codes`, or staff have told it from the line's medicine.
-/// `new_info` describes a medicine that is not on the ledger yet.
-pub(crate) fn is_decided(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    (line, key): (&LetterLine, &str),
-    codes: &[ProductCode],
-    new_info: Option<&ProductInfo>,
-) -> Result<bool> {
-    let mut is_decided = codes.iter().any(|code| line.excluded.contains(&product_text(code)));
-    for (named, code) in line.codes().flat_map(|named| codes.iter().map(move |code| (named.clone(), code))) {
-        // Staff who have told a product from a bare code did not know the name that this line gives it.
-        is_decided = is_decided
-            || (links::is_decided(index, member, &named, code)?
-                && (line.profile.is_none()
-                    || codes.contains(&named)
-                    || own::info(index, member, &named)?.is_some_and(|info| info != ProductInfo::default())));
-    }
-    if is_decided || !key.starts_with(SAME_MAKE) {
-        return Ok(is_decided);
-    }
-    let known = codes.first().map(|code| compared_info(index, member, code)).transpose()?.flatten();
-    let Some(info) = known.as_ref().or(new_info) else { return Ok(true) };
-    for code in line.codes() {
-        let Some(named) = compared_info(index, member, &code)? else { continue };
-        // Another kind of code for the very same pack is left to the question about linking it.
-        let is_lookalike = named.pack_size == info.pack_size
-            && links::looks_same(&named, info)
-            && codes.iter().any(|other| other.scheme() != code.scheme());
-        if !is_lookalike && may_be_other_pack_size(&named, info) {
-            return Ok(false);
-        }
-    }
-    Ok(true)
-}
-
-/// Returns the keys that all pack sizes share: the approval number and the start of the name.
-fn licence_keys(info: &ProductInfo, names: impl IntoIterator<Item = String>) -> Vec<String> {
-    names
-        .into_iter()
-        .map(|key| format!("{SAME_MAKE}{key}"))
-        .chain(medicine_keys::of_number(&info.approval_number))
-        .collect()
-}
-
-/// Splits a field that has several numbers, or a number and a remark. A scan stays whole.
-fn parts(text: &str) -> impl Iterator<Item = &str> {
-    let is_scan = text.contains(['(', ']']) && !named_products(text.trim()).is_empty();
-    text.split(move |c| !is_scan && ",;()、，；（）及".contains(c)).map(str::trim)
-}
-
-fn name_keys(info: &ProductInfo) -> Vec<String> {
-    [&info.name_zh, &info.name_en].into_iter().flat_map(|name| medicine_keys::of_name(name)).collect()
-}
-
 /// Returns a line's own description of its medicine. Its name may be in any language.
 fn stated_details(new: &NewLetterLine) -> ProductInfo {
     let is_approval = |part: &&str| is_number(part) && !is_ndc(part) && named_products(part).is_empty();
@@ -471,5 +397,10 @@ fn codes_in(text: &str) -> std::result::Result<Vec<String>, Problem> {
     Ok(named_products(text).iter().filter(|_| !is_ndc).map(product_text).collect())
 }
 
-const SAME_MAKE: &str = "make:";
+/// Splits a field that has several numbers, or a number and a remark. A scan stays whole.
+fn parts(text: &str) -> impl Iterator<Item = &str> {
+    let is_scan = text.contains(['(', ']']) && !named_products(text.trim()).is_empty();
+    text.split(move |c| !is_scan && ",;()、，；（）及".contains(c)).map(str::trim)
+}
+
 const MAX_PRODUCTS: usize = 100;

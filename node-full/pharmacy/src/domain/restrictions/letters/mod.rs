@@ -4,6 +4,7 @@
 
 pub(crate) mod brands;
 pub(crate) mod foreign;
+pub(crate) mod keys;
 pub(crate) mod medicines;
 pub(crate) mod orders;
 pub(crate) mod pack_orders;

@@ -8,7 +8,7 @@ use super::{
     store::{self, ORDERED, OrderKey},
     types::RecallLetter,
 };
-use crate::domain::restrictions::holds::BATCH_SIZE;
+use crate::domain::restrictions::quarantines::BATCH_SIZE;
 use medproof_basics::{
     db::{Table, Terminated},
     error,

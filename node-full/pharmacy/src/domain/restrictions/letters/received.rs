@@ -11,14 +11,14 @@ use crate::domain::{
     restrictions::{
         enforcement::{self, NoticeRelease},
         matching::Matcher,
-        safety_list::{StockHistory, leaves, lines, orders},
+        safety_list::{leaves, lines, orders},
     },
 };
 use medproof_basics::{db::Table, error, identifiers::product_text, keyring::to_hex};
 use medproof_core::{
     coverage::{Coverage, ItemLabel, LotKey},
     hash::sha256,
-    identity::{MemberId, ProductCode},
+    identity::{Lot, MemberId, ProductCode},
     leaf::{SafetyEntry, SafetyMeasure, SafetyScope, SafetyStatus},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -259,3 +259,6 @@ impl Reception<'_> {
 
 /// The letter in force for each product.
 const RECEIVED: Table<(MemberId, ProductCode), String> = Table::new("letter-received");
+
+/// A test of whether a member has had a product or batch. The caller supplies it, because stock depends on restrictions.
+pub(crate) type StockHistory = fn(&LedgerIndex<'_>, MemberId, &ProductCode, Option<&Lot>) -> error::Result<bool>;

@@ -5,7 +5,8 @@
 
 use super::{
     foreign,
-    medicines::{MedicineFinder, is_decided, keys_of},
+    keys::{is_decided, keys_of},
+    medicines::MedicineFinder,
     probable,
     profile::{MedicineProfile, SharedBatch},
     profile_index::known_numbers,
@@ -16,7 +17,7 @@ use super::{
 };
 use crate::domain::{
     medicines::service::{own, synonyms},
-    restrictions::matching::{Goods, Matcher},
+    restrictions::{goods::Goods, matching::Matcher},
 };
 use medproof_basics::{
     db::{Readable, Table, Transaction},

@@ -1,6 +1,5 @@
 //! Reads the leaves of the safety list.
 
-use super::orders::state_of;
 use crate::domain::{medicines::service::own, restrictions::letters::orders};
 use medproof_basics::{
     code::Code,
@@ -10,7 +9,7 @@ use medproof_basics::{
 use medproof_core::{
     identity::{Day, MemberId, ProductCode},
     info::ProductInfo,
-    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope},
+    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, State},
     state::Prefix,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -87,4 +86,14 @@ pub(crate) fn is_mirrored(index: &LedgerIndex<'_>, key: &SafetyKey) -> Result<bo
         _ => return Ok(false),
     };
     Ok(orders::state(index, &(key.product.clone(), lot))?.and_then(|it| it.known()) == state_of(key.measure))
+}
+
+pub(super) const fn state_of(measure: SafetyMeasure) -> Option<State> {
+    match measure {
+        SafetyMeasure::Recall => Some(State::Recalled),
+        SafetyMeasure::Withdrawal => Some(State::Withdrawn),
+        SafetyMeasure::Lock => Some(State::Locked),
+        SafetyMeasure::Quarantine => Some(State::Quarantined),
+        SafetyMeasure::Expiry(_) => None,
+    }
 }

@@ -8,13 +8,13 @@ use super::{
 use crate::domain::{
     medicines::service::links,
     restrictions::{
-        holds,
         letters::{
             medicines::MedicineFinder,
             orders,
             store::{self, ORDERED, order_key},
             types::{LetterKind, LetterLine, LetterStatus, LineRule, RecallLetter},
         },
+        quarantines,
         types::Publication,
     },
 };
@@ -75,7 +75,7 @@ pub(super) async fn publish(submitter: Submitter<'_>, member: MemberId) -> std::
         let keys = block_in_place(|| supported(node, member, paths))?;
         if !keys.is_empty() {
             let act = Act::NoticeEnd(NoticeEnd { is_for_all: false, keys });
-            holds::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
+            quarantines::send(submitter, member, &EventBody::new(Digest::ZERO, act)).await?;
         }
         node.db().write(member, |tx| paths.iter().try_for_each(|path| SENT.remove(tx, &(member, *path))))?;
     }

@@ -10,18 +10,12 @@ mod names;
 pub(super) mod orders;
 mod upkeep;
 
-use super::letters::received;
+use super::letters::received::{self, StockHistory};
 use changes::{ChangedProducts, ListChanges};
-use medproof_basics::error;
-use medproof_core::identity::{Lot, MemberId, ProductCode};
-use medproof_ledger::index::LedgerIndex;
 use medproof_platform::{api::problem::Problem, submit::Submitter};
 use medproof_rules::body::number;
 use std::time::{Duration, Instant};
 use tokio::task::block_in_place;
-
-/// A test of whether a member has had a product or batch. The caller supplies it, because stock depends on restrictions.
-pub type StockHistory = fn(&LedgerIndex<'_>, MemberId, &ProductCode, Option<&Lot>) -> error::Result<bool>;
 
 /// Publishes the members' letters and findings, applies others' orders, and maintains the list, until the node stops.
 pub async fn run(submitter: Submitter<'_>, has_had: StockHistory) {

@@ -1,15 +1,12 @@
 //! Reads the orders in the safety list. They also cover goods whose own leaves do not show them.
 
-use super::leaves;
-use crate::domain::restrictions::{
-    letters::{orders::Target, types::LineRule},
-    matching::Matcher,
-};
+use super::leaves::{self, state_of};
+use crate::domain::restrictions::{letters::types::LineRule, matching::Matcher, restricted::RestrictedBatch};
 use medproof_basics::error::Result;
 use medproof_core::{
     coverage::{Coverage, LotKey},
     identity::{MemberId, ProductCode},
-    leaf::{SafetyEntry, SafetyMeasure, SafetyStatus, State},
+    leaf::{SafetyEntry, SafetyStatus, State},
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::safety::owner_prefix;
@@ -42,7 +39,11 @@ pub(crate) fn of_batch(
 }
 
 /// Returns true if another member's letter orders a batch, or without a number the whole product.
-pub(crate) fn has_foreign_order(index: &LedgerIndex<'_>, member: MemberId, (product, lot): &Target) -> Result<bool> {
+pub(crate) fn has_foreign_order(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    (product, lot): &RestrictedBatch,
+) -> Result<bool> {
     let matcher = Matcher::new(*index, member);
     let goods = matcher.goods(product, lot.as_ref())?;
     for (order, _) in of_product(index, product)? {
@@ -53,14 +54,4 @@ pub(crate) fn has_foreign_order(index: &LedgerIndex<'_>, member: MemberId, (prod
         }
     }
     Ok(false)
-}
-
-pub(super) const fn state_of(measure: SafetyMeasure) -> Option<State> {
-    match measure {
-        SafetyMeasure::Recall => Some(State::Recalled),
-        SafetyMeasure::Withdrawal => Some(State::Withdrawn),
-        SafetyMeasure::Lock => Some(State::Locked),
-        SafetyMeasure::Quarantine => Some(State::Quarantined),
-        SafetyMeasure::Expiry(_) => None,
-    }
 }

@@ -1,7 +1,7 @@
 //! Sweeps a chain's older restrictions into the safety list, and prunes expired entries.
 
 use super::leaves;
-use crate::domain::restrictions::holds;
+use crate::domain::restrictions::quarantines;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -54,7 +54,7 @@ pub(super) async fn send(submitter: Submitter<'_>, act: Act) -> Result<bool> {
     let body = EventBody::new(Digest::ZERO, act);
     let mut result = Ok(false);
     for member in submitter.node.author().members() {
-        match holds::send(submitter, member, &body).await {
+        match quarantines::send(submitter, member, &body).await {
             Err(error) if error.code() == Code::Rule(Rule::SafetyUpkeep) => return Ok(false),
             Err(error) => result = Err(error),
             Ok(()) => return Ok(true),

@@ -4,9 +4,12 @@
 //! derives from the member, the pack and the reason, so no retry and no second node of the member records it twice.
 
 use super::CONFIRMED;
-use crate::domain::restrictions::stock_holds;
 use crate::domain::{
-    restrictions::{holds, holds::Hold, publication},
+    restrictions::{
+        publication,
+        quarantines::{self, Hold},
+        stock_holds,
+    },
     suspects::types::{FollowUpState, SuspectReason},
 };
 use medproof_basics::{
@@ -84,7 +87,7 @@ impl Job for FollowUp<'_> {
         let Step { member, pack, action } = step.clone();
         if action == QUARANTINE {
             let Some(alert) = alert_if_dispensed(submitter.node, member, &pack, alert)? else {
-                return Ok(holds::quarantine(submitter, member, &[pack], Hold::Suspect).await?.then_some(()));
+                return Ok(quarantines::quarantine(submitter, member, &[pack], Hold::Suspect).await?.then_some(()));
             };
             if super::is_confirmed(&alert) {
                 publication::mark_serials(submitter, member, &[pack]).await?;
@@ -94,7 +97,8 @@ impl Job for FollowUp<'_> {
         if !step.is_reported(&submitter.node.view())? {
             let reason = SuspicionReason::from_number(action).ok_or_else(|| STEPS.damaged())?;
             let act = Act::Suspicion(Suspicion { reason, packs: PackIdList(vec![pack]) });
-            holds::send(submitter, member, &EventBody::new(step.request_id(&submitter.node.view())?, act)).await?;
+            quarantines::send(submitter, member, &EventBody::new(step.request_id(&submitter.node.view())?, act))
+                .await?;
         }
         Ok(Some(()))
     }
@@ -122,8 +126,8 @@ pub(super) fn quarantine_state(node: &Node, member: MemberId, pack: &PackId) -> 
     }
     let path = index.paths().pack(pack);
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
-    let is_quarantined = holds::is_quarantined(&leaf);
-    Ok(holds::is_in_stock(&index, member, &path, &leaf)?.then_some(state(is_quarantined, is_queued)))
+    let is_quarantined = quarantines::is_quarantined(&leaf);
+    Ok(quarantines::is_in_stock(&index, member, &path, &leaf)?.then_some(state(is_quarantined, is_queued)))
 }
 
 /// Returns the alert if the member has dispensed the pack and the alert is not dismissed. The quarantine then waits, because

@@ -17,7 +17,7 @@ use crate::domain::{
             journal::{self, BATCH_ENTRIES},
             returned_boxes, surplus,
         },
-        inventory::service::holds::EffectiveState,
+        inventory::service::held_packs::EffectiveState,
         late::{LATE_REQUESTS, LateEntry},
     },
 };

@@ -19,7 +19,7 @@ use crate::{
             },
             inventory::service::{
                 book::{Flow, StockBook, mark_as_adjustment},
-                holds::EffectiveState,
+                held_packs::EffectiveState,
             },
             late::LateEntry,
             notes::MovementNote,

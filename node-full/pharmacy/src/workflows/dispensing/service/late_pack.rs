@@ -7,13 +7,15 @@ use crate::{
         restrictions::{
             enforcement,
             handed_over::{self, WAS_MISSING, WAS_MISSING_LONG_AGO},
-            holds,
+            quarantines,
             usability::{Purpose, Usability},
         },
-        stock::counted::service::pack_counts,
-        stock::inventory::service::{
-            book::StockBook,
-            holds::{EffectiveState, MissingMark, missing_mark},
+        stock::{
+            counted::service::pack_counts,
+            inventory::service::{
+                book::StockBook,
+                held_packs::{EffectiveState, MissingMark, missing_mark},
+            },
         },
     },
     workflows::dispensing::types::DispensingRecord,
@@ -58,7 +60,7 @@ pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Opt
             node.db().write(member, |tx| WAS_MISSING.insert(tx, &(member, pack.clone()), &stocktake))?;
         }
         for act in first {
-            holds::send(submitter, member, &EventBody::new(call.step(b"release").id, act)).await?;
+            quarantines::send(submitter, member, &EventBody::new(call.step(b"release").id, act)).await?;
         }
         let portion = (handout.site, amount.map_or(0, NonZeroU16::get));
         let act = handed_over::dispensing(&LedgerIndex::new(&node.view()), pack, portion)?;
@@ -101,17 +103,17 @@ impl Job for MissingAgain<'_> {
             let view = node.view();
             let index = LedgerIndex::new(&view);
             let leaf = HistoryReader::new(&index).read(pack)?.leaf;
-            Ok((holds::is_in_stock(&index, *member, &index.paths().pack(pack), &leaf)?, leaf))
+            Ok((quarantines::is_in_stock(&index, *member, &index.paths().pack(pack), &leaf)?, leaf))
         };
         let (is_in_stock, leaf) = read()?;
         if !is_in_stock {
             return Ok((day_of(node.clock().now()).0 > leaf.since.0 + MAX_UNDO_DAYS).then_some((*stocktake, false)));
         }
         // This waits for a late entry that is being sent, which may empty the pack.
-        let cause = (holds::Hold::Contract, PackHoldReason::Inspection);
-        holds::quarantine_for(self.0, *member, std::slice::from_ref(pack), cause).await?;
+        let cause = (quarantines::Hold::Contract, PackHoldReason::Inspection);
+        quarantines::quarantine_for(self.0, *member, std::slice::from_ref(pack), cause).await?;
         let (is_in_stock, leaf) = read()?;
-        Ok((is_in_stock && holds::is_quarantined(&leaf)).then_some((*stocktake, true)))
+        Ok((is_in_stock && quarantines::is_quarantined(&leaf)).then_some((*stocktake, true)))
     }
 
     fn finish(&self, tx: &Transaction<'_>, key: &Self::Key, (stocktake, is_back): Self::Output) -> Result<(), Problem> {
@@ -156,7 +158,7 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
     }
     let items = items::resolve(&index, Capacity::Holder, &[ItemReference::Pack(pack.clone())])?.items;
     let release = Act::Release(Release { allowance_minutes: 0, items });
-    let is_releasable = (is_missing || (mark.is_none() && holds::is_only_blocked(index.view(), member, pack)?))
+    let is_releasable = (is_missing || (mark.is_none() && quarantines::is_only_blocked(index.view(), member, pack)?))
         && call.check(node, release.clone()).is_ok();
     Ok(is_releasable.then(|| vec![release]))
 }

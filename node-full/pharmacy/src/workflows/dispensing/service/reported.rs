@@ -89,7 +89,7 @@ fn by_name(index: &LedgerIndex<'_>, member: MemberId, dose: &Dose) -> Result<BTr
     if products.is_empty() {
         let wanted = medicine_keys::counterparts(&dose.keys);
         for product in parts.into_iter().map(search).collect::<Result<Vec<_>, _>>()?.concat() {
-            let keys = letters::medicines::keys_of(&product, own::info(index, member, &product)?.as_ref());
+            let keys = letters::keys::keys_of(&product, own::info(index, member, &product)?.as_ref());
             products.extend((!keys.is_disjoint(&wanted)).then_some(product));
         }
     }

@@ -6,9 +6,9 @@ use super::{
 };
 use crate::{
     domain::restrictions::{
-        boxes,
+        boxes, goods,
         letters::{store, types::RecallLetter, unidentified},
-        matching, notices,
+        notices,
         usability::{RecalledSerials, Restriction},
     },
     workflows::goods_in::types::DeliveryLine,
@@ -107,11 +107,7 @@ impl Planner<'_> {
     }
 
     /// Notes the letters whose medicine cannot be told from the goods.
-    fn note_unidentified(
-        &mut self,
-        product: &ProductCode,
-        goods: &matching::Goods,
-    ) -> Result<Option<Warning>, Problem> {
+    fn note_unidentified(&mut self, product: &ProductCode, goods: &goods::Goods) -> Result<Option<Warning>, Problem> {
         let letters =
             self.recalls.letters.take().map_or_else(|| store::in_force(self.index.view(), self.member), Ok)?;
         let questions = unidentified::questions(self.index, self.member, goods, self.recalls.letters.insert(letters))?;

@@ -16,9 +16,8 @@ pub(crate) mod units;
 pub mod verdicts;
 
 use crate::domain::{
-    action,
-    action::ActionParams,
-    restrictions::{arrivals::ReturnInspection, holds},
+    action::{self, ActionParams},
+    restrictions::{arrivals::ReturnInspection, quarantines},
     stock::{inventory::service::book::MOVEMENT_KINDS, notes::MovementNote},
     trade::service::orders::movement::OrderCheck,
 };
@@ -178,7 +177,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// not show the new reason.
     fn keep_in_quarantine(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
         let items = entries.iter().filter_map(|entry| Some(entry.read.as_ref().ok()?.0.clone()));
-        Ok(holds::keep_items_in_quarantine(self.submitter.node, self.call.caller.member, items)?)
+        Ok(quarantines::keep_items_in_quarantine(self.submitter.node, self.call.caller.member, items)?)
     }
 
     /// Marks the items that are missing from `event` as skipped.

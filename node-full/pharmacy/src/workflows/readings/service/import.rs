@@ -26,7 +26,7 @@ use crate::{
             service::{
                 Booking,
                 batch::Batch,
-                holds::hold_on_hand,
+                book_holds::hold_on_hand,
                 writer::{self, JournalWriter},
             },
             types::EntryKind,

@@ -3,7 +3,7 @@
 use super::{counted, find_item, limits, monitored::Monitored, periods::Periods};
 use crate::domain::{
     medicines::service::links,
-    restrictions::{holds, notices},
+    restrictions::{notices, quarantines},
     stock::{
         counted::service::{batch::Batch, scan},
         inventory::service::book::StockBook,
@@ -72,7 +72,9 @@ fn stock_of(
     let mut packs = Vec::new();
     for product in links::products(index, member, &named.product)? {
         let lots = notices::matching_lots(index, &product, Some(&named.lot))?;
-        packs.extend(holds::in_stock(index, member, &product, &lots, |_| true)?.into_iter().map(CanonicalItem::Pack));
+        packs.extend(
+            quarantines::in_stock(index, member, &product, &lots, |_| true)?.into_iter().map(CanonicalItem::Pack),
+        );
     }
     if in_books.is_empty() && packs.is_empty() {
         return Err(invalid::value("items", scan, "invalid.batch-not-in-stock"));

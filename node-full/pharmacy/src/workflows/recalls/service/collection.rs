@@ -1,10 +1,10 @@
 //! Tells the recalled packs that are only blocked from those that staff have collected, and from the missing ones.
 
-use super::{figures::Scope, journeys::Journeys};
+use super::{journeys::Journeys, scope::Scope};
 use crate::{
     domain::{
         restrictions::{
-            holds::{is_in_stock, is_only_blocked},
+            quarantines::{is_in_stock, is_only_blocked},
             stock_holds,
             types::HoldReason,
         },
@@ -12,7 +12,7 @@ use crate::{
             counted::service::batch::Batch,
             inventory::service::{
                 book::StockBook,
-                holds::{EffectiveState, missing_mark},
+                held_packs::{EffectiveState, missing_mark},
             },
         },
     },

@@ -4,16 +4,16 @@ use super::{
     collection,
     journeys::{Journey, Journeys},
     recipients::RecipientSearch,
+    scope::Scope,
     selection::Selection,
     split_boxes,
     surplus::{self, OutsideReturns},
 };
 use crate::{
     domain::{
-        medicines::service::{links, own},
         restrictions::{
             letters::{medicines::MedicineFinder, orders::Target},
-            mixed, notices,
+            mixed,
         },
         stock::counted::service::totals::PackTotals,
         trade::service::orders::shipments,
@@ -37,45 +37,10 @@ use medproof_platform::{
     permission::CARE_PROVIDERS,
 };
 use medproof_records::PatientRecordStore;
-use medproof_rules::{Rule, body::OUTSIDE};
+use medproof_rules::body::OUTSIDE;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The lots that a request asks about, under each of a member's codes for the medicine.
-pub(super) struct Scope {
-    /// The canonical code, and the ledger's spelling of the lot.
-    pub(super) target: Target,
-    pub(super) batches: Vec<(ProductCode, Vec<Lot>)>,
-    pub(super) issuers: Vec<MemberId>,
-}
-
 impl Scope {
-    /// Looks up the lots. Refuses a product or lot that is not on the ledger, unless the member has a notice for it.
-    pub(super) fn find(
-        index: &LedgerIndex<'_>,
-        member: MemberId,
-        (product, lot): (&ProductCode, Option<&Lot>),
-    ) -> std::result::Result<Self, Problem> {
-        let product = index.product(product)?.map_or_else(|| product.clone(), |(canonical, _)| canonical);
-        let issuers = issuers(index, &product, lot)?;
-        let mut batches = Vec::new();
-        for code in links::products(index, member, &product)? {
-            let lots = notices::matching_lots(index, &code, lot)?;
-            batches.extend((!lots.is_empty()).then_some((code, lots)));
-        }
-        let is_absent = batches.is_empty() && (issuers.is_empty() || lot.is_some());
-        if is_absent && notices::covering(index, member, (&product, lot))?.is_none() {
-            return Err(Problem::new(if issuers.is_empty() { Rule::ProductAbsent } else { Rule::LotAbsent }));
-        }
-        let known = || batches.iter().flat_map(|(_, lots)| lots);
-        let lot = lot.map(|asked| known().find(|it| *it == asked).or_else(|| known().next()).unwrap_or(asked).clone());
-        Ok(Self { target: (product, lot), batches, issuers })
-    }
-
-    /// Iterates over the lots, each with its code.
-    pub(super) fn lots(&self) -> impl Iterator<Item = (&ProductCode, &Lot)> {
-        self.batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot)))
-    }
-
     /// Counts each member's packs on the ledger.
     pub(super) fn packs(
         &self,
@@ -118,17 +83,6 @@ impl Scope {
         let found = BTreeSet::from_iter(mixed::disputed(&LedgerIndex::new(&node.view()), member, product, lot)?);
         Ok(found.iter().map(|it| it.as_str().to_owned()).collect())
     }
-}
-
-/// Lists the issuers of a product and of its lot.
-pub(super) fn issuers(index: &LedgerIndex<'_>, product: &ProductCode, lot: Option<&Lot>) -> Result<Vec<MemberId>> {
-    let mut issuers = Vec::from_iter(index.product(product)?.map(|(_, leaf)| leaf.issuer));
-    if let Some(lot) = lot
-        && own::batch_recorder(index, product, lot)?.is_none()
-    {
-        issuers.extend(index.lot(product, lot)?.map(|leaf| leaf.issuer));
-    }
-    Ok(issuers)
 }
 
 fn count_packs(

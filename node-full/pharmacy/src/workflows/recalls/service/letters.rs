@@ -11,7 +11,8 @@ use crate::{
             boxes,
             letters::{
                 self,
-                medicines::{MedicineFinder, product_key},
+                keys::product_key,
+                medicines::MedicineFinder,
                 orders, pack_orders, reading, store,
                 types::{LetterKind, LetterLine, LetterStatus, NewRecallLetter, RecallLetter},
                 unidentified::is_nameless,

@@ -15,6 +15,7 @@ pub mod recipients;
 pub mod reports;
 pub mod responses;
 pub mod review;
+mod scope;
 pub(crate) mod selection;
 pub mod single;
 mod split_boxes;

@@ -1,9 +1,9 @@
 //! The progress of a recall: where the packs are, how many patients have been reached, and whether the work has ended.
 
 use super::{
-    figures::Scope,
     ordered::OrderedRecall,
     responses::{self, COMPLETIONS},
+    scope::Scope,
 };
 use crate::workflows::{
     dispensing::service::lost,

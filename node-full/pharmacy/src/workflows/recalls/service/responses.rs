@@ -3,8 +3,8 @@
 //! A response names no patient. The longer its figures have stood still, the less often it is fetched.
 
 use super::{
-    figures::{self, Scope},
     ordered::OrderedRecall,
+    scope::{self, Scope},
 };
 use crate::{
     domain::{
@@ -112,7 +112,7 @@ fn readers(
     members: &[(MemberId, Vec<Role>)],
     (product, lot): &Target,
 ) -> Result<Vec<MemberId>> {
-    let issuers = figures::issuers(index, product, lot.as_ref())?;
+    let issuers = scope::issuers(index, product, lot.as_ref())?;
     let found = members.iter().filter(|(member, roles)| roles.contains(&Role::Regulator) || issuers.contains(member));
     Ok(found.map(|(member, _)| *member).collect())
 }

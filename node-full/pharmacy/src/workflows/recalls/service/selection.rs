@@ -5,6 +5,7 @@ use crate::{
         doses::Dose,
         medicines::service::{links, synonyms},
         restrictions::{
+            goods::Goods,
             letters::{
                 brands::HintedLine,
                 foreign,
@@ -13,7 +14,7 @@ use crate::{
                 types::{LetterLine, LineRule, RecallLetter},
             },
             lookalikes,
-            matching::{Goods, Matcher},
+            matching::Matcher,
         },
     },
     workflows::recalls::types::recipients::Doubt,

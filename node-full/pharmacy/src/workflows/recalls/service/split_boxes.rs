@@ -4,7 +4,7 @@
 //! The box counts as the part that is still in stock, so nothing that must be collected drops out of the figures. A supplier
 //! cannot tell from which box a customer's loose units are, so it counts them as a pack of their own.
 
-use super::{figures::Scope, journeys::Journeys};
+use super::{journeys::Journeys, scope::Scope};
 use crate::{
     domain::{
         pack_history::{HistoryReader, has_loose_returns},

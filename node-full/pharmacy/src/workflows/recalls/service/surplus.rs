@@ -3,8 +3,8 @@
 //! Surplus from before the recall may have been sold again, so it is not collected. The rest is, and no member counts it again.
 
 use super::{
-    figures::Scope,
     journeys::{Journey, Journeys},
+    scope::Scope,
 };
 use crate::{
     domain::{

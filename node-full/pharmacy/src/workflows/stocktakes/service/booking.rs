@@ -11,14 +11,13 @@ use super::{
 use crate::{
     domain::{
         medicines::types::quantity::Quantity,
-        restrictions::holds::keep_in_quarantine,
+        restrictions::quarantines::keep_in_quarantine,
         stock::{
             counted as bulk,
             counted::service::{Adjustment, Booking, batch::signed},
             inventory::service::{
                 book::{BookedPack, Flow, Location, StockBook, mark_as_adjustment},
-                holds,
-                holds::{EffectiveState, MissingMark},
+                held_packs::{self, EffectiveState, MissingMark},
             },
             notes::MovementNote,
         },
@@ -341,7 +340,7 @@ impl BookingRun<'_> {
                 _ => itself(),
             }
         } else if self.record.stocktake.written_off.is_some() {
-            match holds::missing_mark(book, self.id.member, pack)? {
+            match held_packs::missing_mark(book, self.id.member, pack)? {
                 _ if matches!(booked.left_by, Some(Flow::WrittenOff | Flow::Adjusted)) => {
                     Step::Finish(Outcome::WrittenOff)
                 }

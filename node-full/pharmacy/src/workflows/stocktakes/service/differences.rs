@@ -27,7 +27,7 @@ use crate::{
                 service::{
                     balance::product_name,
                     book::{BookedPack, Location, StockBook},
-                    holds::EffectiveState,
+                    held_packs::EffectiveState,
                     opened,
                 },
                 types::stock::OpenedPack,

@@ -4,9 +4,15 @@ use super::{snapshot::MemberData, store::NodeContract};
 use crate::{
     automation::contracts::{service::ledger, types::ProposedAction},
     domain::{
-        restrictions::{holds, holds::Hold, types::HoldReason},
+        restrictions::{
+            quarantines::{self, Hold},
+            types::HoldReason,
+        },
         stock::{
-            counted::service::{self as counted, Booking, batch::Batch},
+            counted::{
+                service as counted,
+                service::{Booking, batch::Batch},
+            },
             inventory::types::quarantine::HoldLine,
         },
         trade::{
@@ -204,17 +210,17 @@ async fn quarantine(
         };
         let lines: Vec<_> = Batch::find(&index, &product, &lot)?.sites(&view, member)?.into_iter().map(at).collect();
         let booking = Booking { member, staff: &call.caller.subject, request: call.id };
-        counted::holds::place(
+        counted::book_holds::place(
             submitter.node,
             booking,
             &lines.iter().enumerate().collect::<Vec<_>>(),
             HoldReason::Contract,
             None,
         )?;
-        Ok::<_, Problem>(holds::unquarantined(&index, member, &product, &[lot])?)
+        Ok::<_, Problem>(quarantines::unquarantined(&index, member, &product, &[lot])?)
     })?;
-    for batch in packs.chunks(holds::BATCH_SIZE) {
-        if !holds::quarantine(submitter, member, batch, Hold::Contract).await? {
+    for batch in packs.chunks(quarantines::BATCH_SIZE) {
+        if !quarantines::quarantine(submitter, member, batch, Hold::Contract).await? {
             return Err(Problem::new(Code::NodeQuorum).retry_after_s(RETRY_S));
         }
     }

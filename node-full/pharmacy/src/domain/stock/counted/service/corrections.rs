@@ -5,12 +5,12 @@
 
 use super::{
     batch::{Batch, signed},
-    journal,
-    mixes::end_mixes,
+    journal::{self, BALANCES},
     writer::JournalWriter,
 };
 use crate::domain::{
     medicines::service::own::BatchKey,
+    restrictions::mixed,
     stock::{
         counted::types::{EntryDetails, EntryKind, JournalEntry},
         late::{LATE_MOVEMENTS, LateEntry},
@@ -338,3 +338,13 @@ pub(super) const CORRECTIONS: Table<(MemberId, u64), Correction> = Table::new("s
 const COUNTS: Table<CountKey, (Unexplained, u64, u64)> = Table::new("stock-count");
 /// The lines whose stock is uncertain after a correction.
 pub(crate) const RECOUNTS: Table<(BatchKey, SiteId), ()> = Table::new("stock-recount");
+
+/// Notes that a batch is sorted, unless some of its stock waits for a count.
+pub(super) fn end_mixes(tx: &Transaction<'_>, batch: &BatchKey, time_ms: u64) -> NodeResult {
+    for key in BALANCES.under(tx, batch).keys() {
+        if RECOUNTS.contains(tx, &(batch.clone(), key?.3))? {
+            return Ok(());
+        }
+    }
+    mixed::end(tx, batch, time_ms)
+}

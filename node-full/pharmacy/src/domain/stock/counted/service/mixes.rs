@@ -2,21 +2,17 @@
 
 use super::{
     batch::{Batch, signed},
-    corrections::{Moment, RECOUNTS},
+    corrections::{Moment, RECOUNTS, end_mixes},
     dispensing::Dispensing,
-    journal::BALANCES,
     restatement::sites,
     writer::JournalWriter,
 };
 use crate::domain::{
-    medicines::service::{changes, own::BatchKey},
+    medicines::service::changes,
     restrictions::mixed::{self, MIXES, MixSource},
     stock::counted::types::JournalEntry,
 };
-use medproof_basics::{
-    db::{Table, Transaction},
-    error::Result as NodeResult,
-};
+use medproof_basics::{db::Table, error::Result as NodeResult};
 use medproof_core::identity::{Lot, MemberId, PackId};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
@@ -120,16 +116,6 @@ impl JournalWriter<'_> {
     fn open_mix(&self, batch: &Batch, other: (Lot, MixSource)) -> NodeResult {
         MIXES.insert(self.tx, &(self.booking.member, batch.product.clone(), batch.lot.clone(), other), &mixed::UNSORTED)
     }
-}
-
-/// Notes that a batch is sorted, unless some of its stock waits for a count.
-pub(super) fn end_mixes(tx: &Transaction<'_>, batch: &BatchKey, time_ms: u64) -> NodeResult {
-    for key in BALANCES.under(tx, batch).keys() {
-        if RECOUNTS.contains(tx, &(batch.clone(), key?.3))? {
-            return Ok(());
-        }
-    }
-    mixed::end(tx, batch, time_ms)
 }
 
 /// The possible batches that the records of a box do not show yet, each with the person who made the correction.

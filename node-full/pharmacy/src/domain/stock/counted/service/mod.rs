@@ -7,6 +7,7 @@
 
 mod anchor;
 pub mod batch;
+pub mod book_holds;
 mod booking;
 pub(crate) mod box_contents;
 pub(crate) mod corrections;
@@ -14,7 +15,6 @@ pub(crate) mod delivery_note;
 pub mod dispensing;
 pub mod disputed_batches;
 mod held_units;
-pub mod holds;
 pub mod journal;
 pub(crate) mod location;
 mod missing_holds;
@@ -38,6 +38,9 @@ pub(crate) mod totals;
 mod verify;
 pub(crate) mod writer;
 pub(crate) mod wrong_batch;
+
+// The released name.
+pub use book_holds as holds;
 
 pub use anchor::{anchor, anchor_due};
 pub use booking::{

@@ -203,6 +203,6 @@ impl WrongBatch<'_> {
     pub(crate) fn hold(self, journal: &JournalWriter<'_>, batch: &Batch) -> Result<(), Problem> {
         let new_hold =
             || Ok(StoredHold { note: Some(self.reason.to_owned()), ..journal.new_hold(HoldReason::Inspection)? });
-        super::holds::hold_on_hand(journal, batch, &batch.sites(journal.tx, journal.booking.member)?, new_hold)
+        super::book_holds::hold_on_hand(journal, batch, &batch.sites(journal.tx, journal.booking.member)?, new_hold)
     }
 }

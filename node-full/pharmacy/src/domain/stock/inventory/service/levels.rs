@@ -1,6 +1,6 @@
 //! Reorder levels for medicines.
 
-use super::{book::StockBook, holds};
+use super::{book::StockBook, held_packs};
 use crate::domain::{
     medicines::service::links,
     stock::inventory::types::{
@@ -62,8 +62,9 @@ pub(crate) fn dispensable_packs_on(node: &Node, member: MemberId, day: Day) -> R
     for (_, key, movements) in book.days_since(Day(day.0 + 1))? {
         *batches.entry((key.product, key.lot)).or_default() -= movements.packs.net();
     }
-    for held in
-        holds::packs_on_hold(node, book.rows(), member)?.iter().filter(|held| held.state.standing == StockStatus::Held)
+    for held in held_packs::packs_on_hold(node, book.rows(), member)?
+        .iter()
+        .filter(|held| held.state.standing == StockStatus::Held)
     {
         if held.notes.iter().any(|(_, note)| note.day <= day.0) {
             *batches.entry((held.pack.product.clone(), held.lot.clone())).or_default() -= 1;

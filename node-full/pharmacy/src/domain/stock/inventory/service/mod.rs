@@ -5,7 +5,7 @@
 
 pub mod balance;
 pub mod book;
-pub mod holds;
+pub mod held_packs;
 mod incoming;
 pub mod levels;
 pub mod opened;
@@ -13,3 +13,6 @@ pub mod overview;
 pub mod quarantine;
 pub mod stock;
 pub mod wards;
+
+// The released name.
+pub use held_packs as holds;

@@ -1,6 +1,11 @@
 //! A member's stock, reorder levels and statistics.
 
-use super::{book::StockBook, holds, incoming, incoming::IncomingLots, levels, opened, stock};
+use super::{
+    book::StockBook,
+    held_packs,
+    incoming::{self, IncomingLots},
+    levels, opened, stock,
+};
 use crate::domain::{
     restrictions::usability::Usability,
     stock::{
@@ -45,7 +50,7 @@ pub fn own_stock(node: &Node, member: MemberId, query: &StockQuery) -> Result<Ow
     if query.is_by_ward {
         rows = stock::split_by_ward(rows, &book)?;
     }
-    let on_hold = holds::packs_on_hold(node, book.rows(), member)?;
+    let on_hold = held_packs::packs_on_hold(node, book.rows(), member)?;
     let mut stock = stock::with_quarantined(rows, &on_hold, query.is_by_ward.then_some(&book))?;
     add_to_stock(node, member, product, query.is_by_ward, &mut stock)?;
     stock::apply_own_restrictions(Usability::new(node, book.index(), member), &mut stock)?;

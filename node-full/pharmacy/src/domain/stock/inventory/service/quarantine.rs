@@ -2,8 +2,7 @@
 
 use super::{
     book::StockBook,
-    holds,
-    holds::{HoldNote, MissingMark, PackOnHold},
+    held_packs::{self, HoldNote, MissingMark, PackOnHold},
 };
 use crate::domain::restrictions::boxes;
 use crate::domain::stock::{
@@ -22,12 +21,12 @@ use medproof_rules::body::PackHoldReason;
 /// Lists a member's packs on hold, those that have waited longest first.
 pub fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList, Problem> {
     let book = StockBook::open(node, member)?;
-    let on_hold = holds::packs_on_hold(node, book.rows(), member)?;
+    let on_hold = held_packs::packs_on_hold(node, book.rows(), member)?;
     let mut held: Vec<_> = on_hold.iter().collect();
     held.sort_by_cached_key(|held| held.notes.iter().map(|note| since(held, note)).min());
     let (total, mut packs) = (held.len(), Vec::new());
     for held in page.of(held) {
-        let mark = holds::missing_mark(&book, member, &held.pack)?;
+        let mark = held_packs::missing_mark(&book, member, &held.pack)?;
         let booked = book.pack(&held.pack)?.filter(|booked| booked.is_on_hand());
         let is_suspect = boxes::is_under_suspicion(&book.index(), member, &held.pack)?;
         packs.push(HeldPack {

@@ -1,6 +1,6 @@
 //! A member's stock.
 
-use super::{book::StockBook, holds::PackOnHold};
+use super::{book::StockBook, held_packs::PackOnHold};
 use crate::domain::{
     medicines::service::own,
     restrictions::usability::{Restriction, Usability},

@@ -10,7 +10,7 @@ pub(crate) mod sale_counts;
 mod stays;
 
 use self::replay::{JournalReplay, LogReplay};
-use super::holds::HoldNotes;
+use super::held_packs::HoldNotes;
 use crate::domain::{
     medicines::{service::own, types::quantity::PackContents},
     pack_history::ADJUSTMENTS,
