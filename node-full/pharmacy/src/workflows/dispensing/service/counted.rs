@@ -75,8 +75,8 @@ pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeErr
     done
 }
 
-/// Dispenses from stock without serials. Returns `None` if the request is about a pack with a serial.
-pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>, Problem> {
+/// Finds the counted batch that a request names. Returns `None` if it is about a pack with a serial.
+pub(super) fn named_batch(handout: &Handout<'_>) -> Result<Option<NamedBatch>, Problem> {
     let Handout { node, call, request, .. } = handout;
     let name = handout.batch_name();
     // A batch number or a location beside a serial may be meant for a counted box, which is on the ledger by now.
@@ -85,9 +85,16 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
     if is_about_box && name.code.is_some() && matches!(find(node, call.caller.member, without_lot), Ok(None)) {
         return Ok(None);
     }
-    let Some(named) = find(node, call.caller.member, name)? else {
-        return refuse_location(request.location.as_deref());
-    };
+    let named = find(node, call.caller.member, name)?;
+    if named.is_none() {
+        refuse_location(request.location.as_deref())?;
+    }
+    Ok(named)
+}
+
+/// Dispenses from stock without serials.
+pub(super) fn dispense(handout: &Handout<'_>, named: &NamedBatch) -> Result<DispensingRecord, Problem> {
+    let Handout { node, call, request, .. } = handout;
     let (view, site) = (node.view(), handout.location()?);
     let contents = named.batch.stock(&view, &LedgerIndex::new(&view), call.caller.member, site)?.contents;
     if handout.late.is_none() && Dispensing::find(&view, call.caller.member, &call.id)?.is_none() {
@@ -101,8 +108,7 @@ pub(super) fn dispense(handout: &Handout<'_>) -> Result<Option<DispensingRecord>
         amount => amount.unwrap_or(released),
     };
     let allows_shortfall = request.quantity.is_none() || request.allow_shortfall;
-    block_in_place(|| book(handout, Demand { allows_shortfall, ..handout.demand(&named, site, amount) }, None))
-        .map(Some)
+    block_in_place(|| book(handout, Demand { allows_shortfall, ..handout.demand(named, site, amount) }, None))
 }
 
 /// Books a demand and writes its record. `counted_box` is the scanned box, if it does not go on the ledger.
@@ -350,9 +356,9 @@ pub(super) fn chosen_site(
     Ok(from_body.or(from_query))
 }
 
-/// Passes on a request about a pack with a serial, unless it has a location, which would be ignored.
-pub(super) fn refuse_location(location: Option<&str>) -> Result<Option<DispensingRecord>, Problem> {
-    location.map_or(Ok(None), |_| Err(invalid::parameter("location").because("invalid.serial-location")))
+/// Refuses a location for a pack with a serial, because it would be ignored.
+pub(super) fn refuse_location(location: Option<&str>) -> Result<(), Problem> {
+    location.map_or(Ok(()), |_| Err(invalid::parameter("location").because("invalid.serial-location")))
 }
 
 fn find(node: &Node, member: MemberId, name: BatchName<'_>) -> Result<Option<NamedBatch>, Problem> {

@@ -94,7 +94,22 @@ struct Handout<'a> {
     late: Option<&'a LateEntry>,
 }
 
+/// The stock that a request takes from. A scanned counted box has become a pack by the time this is decided.
+enum Source {
+    /// Stock without serials, which the journal holds.
+    Counted(NamedBatch),
+    /// A pack with a serial, which the ledger holds.
+    Pack(PackId),
+}
+
 impl Handout<'_> {
+    fn source(&self) -> Result<Source, Problem> {
+        Ok(match counted::named_batch(self)? {
+            Some(named) => Source::Counted(named),
+            None => Source::Pack(scanned_pack(&LedgerIndex::new(&self.node.view()), &self.request.code)?),
+        })
+    }
+
     /// Returns the request's name for counted stock.
     fn batch_name(&self) -> BatchName<'_> {
         let code = Some(self.request.code.as_str()).filter(|code| !code.is_empty());
@@ -211,21 +226,38 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
     handout: &Handout<'_>,
     params: S,
 ) -> Result<DispensingRecord, Problem> {
+    match handout.source()? {
+        Source::Counted(named) => counted::dispense(handout, &named),
+        Source::Pack(pack) => {
+            handout.require_new_portion(&pack)?;
+            match from_unavailable_pack(handout, &pack).await? {
+                Some(done) => Ok(done),
+                None => from_pack(submitter, handout, params, pack).await,
+            }
+        }
+    }
+}
+
+/// Dispenses from a pack that the ledger does not show as available: in a late entry, or after a patient has returned it.
+/// Returns `None` for any other pack.
+async fn from_unavailable_pack(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
+    if let Some(done) = late_pack::dispense(handout, pack).await? {
+        return Ok(Some(done));
+    }
+    match late_off_ledger::dispense(handout, pack)? {
+        Some(done) => Ok(Some(done)),
+        None => returned_box::dispense(handout, pack).await,
+    }
+}
+
+/// Dispenses from a pack with an event on the ledger.
+async fn from_pack<S: ActionParams<Error = Problem> + Copy>(
+    submitter: Submitter<'_>,
+    handout: &Handout<'_>,
+    params: S,
+    pack: PackId,
+) -> Result<DispensingRecord, Problem> {
     let Handout { node, records, call, request, .. } = *handout;
-    if let Some(done) = counted::dispense(handout)? {
-        return Ok(done);
-    }
-    let pack = scanned_pack(&LedgerIndex::new(&node.view()), &request.code)?;
-    handout.require_new_portion(&pack)?;
-    if let Some(done) = late_pack::dispense(handout, &pack).await? {
-        return Ok(done);
-    }
-    if let Some(done) = late_off_ledger::dispense(handout, &pack)? {
-        return Ok(done);
-    }
-    if let Some(done) = returned_box::dispense(handout, &pack).await? {
-        return Ok(done);
-    }
     let amount = handout.amount_from_pack(&LedgerIndex::new(&node.view()), &pack)?;
     let (amount, goods) = handout.goods_from_pack(&pack, amount)?;
     let key = DispensingKey::new(call.caller.member, &call.id, &LedgerIndex::new(&node.view()).paths().pack(&pack));
