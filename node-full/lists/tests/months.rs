@@ -22,3 +22,10 @@ fn a_format_without_a_day_means_the_end_of_the_month() {
         assert_eq!(expiry(format_id), "2035-05-01", "{format_id}");
     }
 }
+
+#[test]
+fn typed_dates_are_read_as_in_the_console() {
+    for (typed, expected) in include_str!("files/typed_expiry.tsv").lines().filter_map(|line| line.split_once('\t')) {
+        assert_eq!(medproof_lists::day(typed).map_or_else(|| "-".into(), written_day), expected, "{typed}");
+    }
+}

@@ -1,5 +1,4 @@
 import { Checkbox, Col, Form, Input, InputNumber, Row } from "antd";
-import dayjs from "dayjs";
 import type { ReactNode } from "react";
 import type { Schema } from "../../api/client.js";
 import { medicineName, productCode } from "../../api/queries.js";
@@ -16,6 +15,7 @@ import type { CheckedLine } from "./check.js";
 import { CountField } from "./count_field.js";
 import { type Draft, isCounted, type Line, productOf, useDraft } from "./draft.js";
 import { MESSAGES } from "./messages.js";
+import { parseExpiry } from "./typed_expiry.js";
 
 interface Values extends LimitValues {
   medicine?: Partial<Record<(typeof MEDICINE_FIELDS)[number] | "atc", string>>;
@@ -269,16 +269,6 @@ function withDetails(draft: Draft, targets: Line[], values: Values): Draft {
   const product = targets[0]?.reading.products[0] ?? "";
   const { [product]: _earlier, ...others } = draft.medicines;
   return { ...draft, lines, medicines: { ...others, ...(details && { [product]: details }) } };
-}
-
-/** Parses a date as packs print it, year first. A month alone means its last day. */
-function parseExpiry(input: string): string | undefined {
-  const text = input.normalize("NFKC").trim();
-  const [, year, month, day] =
-    /^(\d{4})(\d{2})(\d{2})?$/.exec(text) ?? /^(\d{4})\D(\d{1,2})(?:\D(\d{1,2}))?\D?$/.exec(text) ?? [];
-  if (!year || !month) return undefined;
-  const date = dayjs(new Date(Number(year), Number(month) - 1, Number(day ?? 1)));
-  return date.month() + 1 === Number(month) ? (day ? date : date.endOf("month")).format("YYYY-MM-DD") : undefined;
 }
 
 const VACCINE_ATC = "J07";
