@@ -5,10 +5,12 @@ use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, programs, setup};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
 /// Installs the wheel, runs all Python tests, and type-checks a program that uses it.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     install()?;
+    require_current_stub()?;
     let tests = tests();
     // Check the type stubs against the generated Python module. Then use the stubs to type-check the package and its
     // tests.
@@ -18,6 +20,21 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let mut unittest = setup::package_python();
     unittest.env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
     run.check(unittest.args(["-B", "-m", "unittest", "discover", "--verbose"]).current_dir(&tests))
+}
+
+/// Compares the type stub with the installed module, and rewrites it under `MEDPROOF_WRITE_PAGES`. It is committed
+/// because the quick check reads it without building the library.
+fn require_current_stub() -> Result {
+    let (folder, mut python) = (bindings().join("python"), setup::package_python());
+    let stub = command::stdout(python.arg("-B").arg(folder.join("write_stub.py")))?;
+    let file = folder.join("medproof/medproof_mobile.pyi");
+    if fs::read_to_string(&file)?.trim() == stub.trim() {
+        return Ok(());
+    }
+    if env::var_os("MEDPROOF_WRITE_PAGES").is_some() {
+        fs::write(file, format!("{}\n", stub.trim()))?;
+    }
+    Err("the Python type stub is outdated: `MEDPROOF_WRITE_PAGES=1` rewrites it, and the next run installs it".into())
 }
 
 /// The Python sample programs: the `medproof-check` command and the quick-start example.

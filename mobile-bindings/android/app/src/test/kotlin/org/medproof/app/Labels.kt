@@ -23,5 +23,14 @@ internal object Labels {
         }.toMap()
     }
 
+    /** Gives each label of the app that the page has too the page's text. */
+    fun copyFromPage(language: String) {
+        val page = ofPage(language.lowercase())
+        val folder = File(System.getProperty("medproof.checkout"), "mobile-bindings/android/app/src/main/resources")
+        val file = File(folder, "org/medproof/app/words-$language.properties")
+        val lines = file.readLines().map { line -> line.substringBefore('=').let { key -> page[key]?.let { "$key=$it" } } ?: line }
+        file.writeText(lines.joinToString("\n", postfix = "\n"))
+    }
+
     private val LABEL = Regex("^ {2}(\\w+):\\s+\"((?:[^\"\\\\]|\\\\.)*)\",$", RegexOption.MULTILINE)
 }

@@ -152,6 +152,7 @@ class ScreensTest {
 
     @Test
     fun bothLanguagesHaveTheLabelsAndTheWordsOfThePatientPage() {
+        if (System.getenv("MEDPROOF_WRITE_PAGES") != null) listOf("en", "zh-Hans").forEach(Labels::copyFromPage)
         val labels = listOf("en", "zh-Hans").map { Labels.ofApp(it) }
         assertEquals(labels[0].keys, labels[1].keys)
         for ((language, own) in listOf("en", "zh-hans").zip(labels)) {
