@@ -46,6 +46,10 @@ pub struct ParsedList {
     pub stock: Vec<ListedQuantity>,
     /// The location of each pack that has one, by the index of the pack.
     pub pack_locations: BTreeMap<usize, String>,
+    /// The quantity and the unit beside a serial, by the index of the pack. Fewer units than a pack has mean an opened one.
+    pub pack_units: BTreeMap<usize, (u64, String)>,
+    /// Whether the list has quantities, even if only beside serials.
+    pub has_quantity_column: bool,
     /// The hospital's own codes, costs and selling prices.
     pub terms: ListedTerms,
     /// One error for each invalid row, up to a thousand.
@@ -117,6 +121,8 @@ struct ListBuilder<'a> {
     split_packs: usize,
     /// The locations of packs by row, because removing duplicates changes the indexes of packs.
     locations: HashMap<u32, String>,
+    /// The quantity and the unit beside each row's serial.
+    pack_units: HashMap<u32, (u64, String)>,
 }
 
 impl ListBuilder<'_> {
@@ -174,7 +180,9 @@ impl ListBuilder<'_> {
 
     fn add_row(&mut self, record: &RawRow) -> Result {
         let row = self.parser.read(record)?;
-        let packs = self.quantities.as_mut().map_or(Ok(0), |column| column.read(record, &row))?;
+        let unit = stock::text(self.parser.columns, record, ColumnKind::Unit)?;
+        let unit = unit.or_else(|| Some(self.quantities.as_ref()?.unit()?.to_owned()));
+        let packs = self.quantities.as_mut().map_or(Ok(0), |column| column.read(record, &row, unit.as_deref()))?;
         let packs = self.merged.share(record.number, packs)?;
         if let Some((column, found)) = status::first_not_usable(self.parser.columns, record) {
             let report = |code| ListError::new(code).with("column", column).with("found", &found).in_row(record.number);
@@ -186,8 +194,6 @@ impl ListBuilder<'_> {
         self.unused.add(self.parser.columns, record, &row);
         let columns = self.parser.columns;
         let (has_serial, location) = (row.serial.is_some(), stock::text(columns, record, ColumnKind::Location)?);
-        let unit = stock::text(columns, record, ColumnKind::Unit)?;
-        let unit = unit.or_else(|| Some(self.quantities.as_ref()?.unit()?.to_owned()));
         if let Some(text) =
             stock::text(columns, record, ColumnKind::Lot)?.filter(|it| packs > 0 && several::has_lots(it))
         {
@@ -200,8 +206,10 @@ impl ListBuilder<'_> {
         if let Some((product, code)) = product.zip(own_code) {
             self.list.terms.own_codes.entry(product).or_default().insert(code);
         }
-        self.add_prices(record, [product, lot], if has_serial { (1, None) } else { (packs, unit.as_deref()) });
+        self.add_prices(record, [product, lot], ((!has_serial).then_some(packs), unit.as_deref()));
         if has_serial {
+            let stated = self.quantities.as_ref().and_then(|column| column.units_in_pack(record, unit));
+            self.pack_units.extend(stated.map(|units| (record.number, units)));
             self.locations.extend(location.map(|location| (record.number, location)));
         } else if let Some(lot) = lot.filter(|_| packs > 0) {
             self.add_stock(ListedQuantity { row: record.number, lot, quantity: packs, unit, location })?;
@@ -210,7 +218,12 @@ impl ListBuilder<'_> {
     }
 
     /// Adds a row's selling price to its product, and its cost to its lot. An unreadable one is a note.
-    fn add_prices(&mut self, record: &RawRow, [product, lot]: [Option<usize>; 2], quantity: (u64, Option<&str>)) {
+    fn add_prices(
+        &mut self,
+        record: &RawRow,
+        [product, lot]: [Option<usize>; 2],
+        quantity: (Option<u64>, Option<&str>),
+    ) {
         for (field, index) in [(ColumnKind::Price, product), (ColumnKind::Cost, lot)] {
             let terms = &mut self.list.terms;
             let all = if field == ColumnKind::Price { &mut terms.prices } else { &mut terms.costs };
@@ -256,6 +269,7 @@ impl ParsedList {
             unused: UnusedValues::default(),
             split_packs: 0,
             locations: HashMap::new(),
+            pack_units: HashMap::new(),
         };
         for record in rows {
             if table.marked.contains(&record.number) {
@@ -268,6 +282,9 @@ impl ParsedList {
         list.remove_duplicates();
         let located = |(index, pack): (usize, &ListedPack)| Some((index, builder.locations.get(&pack.row)?.clone()));
         list.pack_locations = list.packs.iter().enumerate().filter_map(located).collect();
+        let stated = |(index, pack): (usize, &ListedPack)| Some((index, builder.pack_units.get(&pack.row)?.clone()));
+        list.pack_units = list.packs.iter().enumerate().filter_map(stated).collect();
+        list.has_quantity_column = builder.quantities.is_some();
         list.notes.splice(..0, notes::of_list(table, columns, options, &builder.unused).into_iter().chain(zeros));
         if let Some(column) = builder.quantities {
             list.drop_quantities_of_serials(column);

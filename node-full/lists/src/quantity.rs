@@ -1,6 +1,6 @@
 //! The quantity column: the stock of a lot that has no serials.
 //!
-//! Beside a serial, a quantity may mean tablets in the pack or packs in the lot, so it is never used. A note says so.
+//! Beside a serial, a bare quantity may mean tablets in the pack or packs in the lot, so it is not used. A note says so.
 
 use crate::{
     assign::Assignment,
@@ -69,18 +69,24 @@ impl<'a> QuantityColumn<'a> {
     }
 
     /// Returns the quantity to receive for a row: 0 if it has no quantity, a serial or no lot.
-    pub(crate) fn read(&mut self, record: &RawRow, row: &ParsedRow) -> Result<u64> {
+    pub(crate) fn read(&mut self, record: &RawRow, row: &ParsedRow, unit: Option<&str>) -> Result<u64> {
         let Some(cell) = record.cells.get(self.index).filter(|cell| !cell.is_empty()) else { return Ok(0) };
         let packs = whole_number(cell);
         if row.serial.is_none() && row.lot.is_some() {
             let error = || ListError::new(Code::Quantity).with("column", self.name).with("found", cell.display_text());
             return packs.ok_or_else(error);
         }
-        // One pack beside one serial is no surprise.
-        if packs != Some(u64::from(row.serial.is_some())) {
+        // One pack beside one serial is no surprise, and neither are the tablets in it.
+        let is_contents = row.serial.is_some() && packs > Some(0) && unit.is_some_and(|unit| !is_pack_unit(unit));
+        if packs != Some(u64::from(row.serial.is_some())) && !is_contents {
             self.skip(record.number);
         }
         Ok(0)
+    }
+
+    /// Returns the quantity and the unit beside a serial, unless they plainly say one pack.
+    pub(crate) fn units_in_pack(&self, record: &RawRow, unit: Option<String>) -> Option<(u64, String)> {
+        self.stated(record).zip(unit).filter(|(count, unit)| *count > u64::from(is_pack_unit(unit)))
     }
 
     /// Records that the quantity in `row` is not used.

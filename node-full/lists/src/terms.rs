@@ -45,11 +45,12 @@ pub struct ListedPrice {
 
 impl ListedPrice {
     /// Reads a row's cost or selling price. It is for the row's unit, unless the heading names one, as in `进价(元/盒)`.
+    /// A row with a serial has no quantity, and weighs one pack.
     pub(crate) fn read(
         columns: &ColumnLayout,
         record: &RawRow,
         field: ColumnKind,
-        (quantity, unit): (u64, Option<&str>),
+        (quantity, unit): (Option<u64>, Option<&str>),
     ) -> Result<Option<Self>> {
         let cell = columns.find(field).and_then(|index| record.cells.get(index));
         let Some(cell) = cell.filter(|cell| !cell.is_empty()) else { return Ok(None) };
@@ -59,7 +60,8 @@ impl ListedPrice {
         let stated =
             bracketed(name).and_then(|text| ["/", "／", "per ", "每"].iter().find_map(|sign| text.split_once(sign)));
         let per = stated.map(|(_, unit)| unit.trim()).or(unit).map(String::from);
-        Ok(Some(Self { row: record.number, amount, per, quantity, unit: unit.map(String::from) }))
+        let (quantity, unit) = quantity.map_or((1, None), |quantity| (quantity, unit.map(String::from)));
+        Ok(Some(Self { row: record.number, amount, per, quantity, unit }))
     }
 
     pub(crate) fn add_to(self, prices: &mut Vec<Self>) {

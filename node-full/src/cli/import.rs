@@ -117,7 +117,7 @@ impl ImportCommand {
         self.columns.save(&node, &layout, &context.output)?;
         let mut total = ImportTotals { layout: Some(layout), ..ImportTotals::from_list(&list, &context.output) };
         let goods = self.goods.map(|goods| ("goods", if goods == GoodsOrigin::Own { "own" } else { "outside" }));
-        let opening = self.opening.or_else(|| (!list.stock.is_empty() && parts.len() > 1).then_some(true));
+        let opening = self.opening.or_else(|| list.has_quantity_column.then_some(true));
         let goods =
             Vec::from_iter(goods.into_iter().chain(opening.map(|it| ("opening", if it { "true" } else { "false" }))));
         let most = MAX_LINES.to_string();
@@ -267,7 +267,8 @@ impl ImportTotals {
         if *batches != OutcomeCounts::default() {
             lines.push(output.phrase("label.import-stock", &[("count", packs), ("known", &batches.known)]));
         }
-        lines.extend((*is_opening && batches.new > 0).then(|| output.phrase("label.import-opening", &[])));
+        let booking = if *is_opening { "label.import-opening" } else { "label.import-purchase" };
+        lines.extend((batches.new + count > 0).then(|| output.phrase(booking, &[])));
         if prices + own_codes > 0 {
             lines.push(output.phrase("label.import-terms", &[("count", prices), ("other", own_codes)]));
         }

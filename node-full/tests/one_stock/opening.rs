@@ -4,6 +4,7 @@ use super::{
     HOSPITAL, OTHER_HOSPITAL, Staff, gtin,
     months::end_month,
     prescriptions::{DISPENSE, packs, request},
+    trace_code,
 };
 use crate::{jobs::unlimited, test_node::TestNode};
 use medproof_tests::calendar;
@@ -48,4 +49,22 @@ X2,无,示例注射液,20袋/箱,C3,{expiry},1,箱,40,,
         );
         assert_eq!(staff.amounts().await, amounts);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rows_with_trace_codes_keep_their_unit_and_are_opening_stock() {
+    let node = TestNode::region(&unlimited()).await;
+    let (staff, expiry) = (Staff::of(&node, HOSPITAL), calendar::expiry_date());
+    let row = |(serial, quantity)| format!("{},Examplol,10片/盒,A1,{expiry},{quantity}\n", trace_code(1, serial).1);
+    let rows: String = (0..).zip(["1,盒,10,20", "10,片,1,2", "6,片,1,2", "11,片,1,2"]).map(row).collect();
+    let list = format!("药品追溯码,药品名称,包装规格,批号,有效期至,数量,单位,进价,零售价\n{rows}");
+    for _ in 0..2 {
+        let path = "/v1/import/preview?goods=outside&parts=true";
+        let preview = staff.send_bytes(path, "text/csv", list.clone().into()).await.json();
+        assert!(preview.to_string().contains("has 11 units") && preview["stock"]["is_opening"] == true, "{preview}");
+        staff.post("/v1/import?goods=outside&opening=true&proceed=true", preview["parts"][0].clone()).await;
+        assert_eq!(staff.amounts().await, "26 0 0 0 26 0");
+    }
+    staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": trace_code(1, 1).1 })).await;
+    assert_eq!(staff.amounts().await, "26 0 10 0 16 20");
 }

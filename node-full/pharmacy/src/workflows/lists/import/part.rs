@@ -108,6 +108,9 @@ struct PackEntry {
     /// A ward's name or a site number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     location: Option<String>,
+    /// The quantity and its unit as the list writes them. Fewer units than a pack has mean an opened one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    units: Option<(u64, String)>,
 }
 
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
@@ -199,6 +202,7 @@ impl ImportChunkBuilder<'_> {
             product,
             serial: pack.serial.as_str().to_owned(),
             location: self.list.pack_locations.get(&position).cloned(),
+            units: self.list.pack_units.get(&position).cloned(),
         });
     }
 
@@ -313,7 +317,7 @@ impl ImportChunk {
             list.lots.push(ListedLot { row, product: place, lot, expiry });
         }
         let counted: HashSet<_> = list.stock.iter().map(|listed| listed.lot).collect();
-        for PackEntry { row, lot, product, serial, location } in self.packs {
+        for PackEntry { row, lot, product, serial, location, units } in self.packs {
             let serial_error = |code| ListError::new(code).with("column", "serial").with("found", &serial).in_row(row);
             let product = match lot {
                 Some(lot) => list.lots.get(lot).map(|lot| lot.product),
@@ -325,6 +329,7 @@ impl ImportChunk {
                 return Err(serial_error(ListCode::QuantitySerials));
             }
             list.pack_locations.extend(location.map(|location| (list.packs.len(), location)));
+            list.pack_units.extend(units.map(|units| (list.packs.len(), units)));
             list.packs.push(ListedPack { row, product, lot, serial });
         }
         list.cases = self.cases.into_iter().map(CaseEntry::into_case).collect::<Result<_>>()?;

@@ -30,9 +30,12 @@ use crate::{
     },
 };
 use medproof_basics::{clock::format_day, code::Code, identifiers::product_text, messages::Language};
-use medproof_core::{identity::MemberId, info::ProductInfo};
+use medproof_core::{
+    identity::{MemberId, ProductCode},
+    info::ProductInfo,
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_lists::{Code as ListCode, ListError, ListedQuantity};
+use medproof_lists::{Code as ListCode, ListError, ListedLot, ListedQuantity};
 use medproof_platform::{
     api::{invalid, problem::Problem},
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
@@ -165,16 +168,13 @@ impl ImportPlan {
         let view = node.view();
         let index = LedgerIndex::new(&view);
         let mut positions = BTreeMap::new();
-        for listed in self.listed_quantities() {
+        let opened = self.opened_packs(&index, member)?;
+        for listed in self.listed_quantities().into_iter().chain(opened) {
             let Some((lot, outcome)) = self.list.lots.get(listed.lot).zip(self.lots.get(listed.lot).copied()) else {
                 continue;
             };
             let Some(product) = self.codes.get(lot.product).cloned() else { continue };
-            let contents =
-                match self.info(&product).filter(|_| self.products.get(lot.product) == Some(&RowOutcome::New)) {
-                    Some(info) => pack_contents(info),
-                    None => own::batch_contents(&view, &index, &(member, product.clone(), lot.lot.clone()))?,
-                };
+            let contents = self.contents(&index, member, &product, lot)?;
             let amount = amount(&listed, contents, self.list.quantities.contains_key(&listed.lot));
             let read =
                 amount.and_then(|amount| Ok((amount, bulk::location(node, member, listed.location.as_deref())?)));
@@ -220,6 +220,48 @@ impl ImportPlan {
             self.list.faults.extend((self.list.faults.len() < MAX_ERRORS).then_some(error));
         }
         Ok(())
+    }
+
+    fn contents(
+        &self,
+        index: &LedgerIndex<'_>,
+        member: MemberId,
+        product: &ProductCode,
+        lot: &ListedLot,
+    ) -> Result<PackContents, Problem> {
+        Ok(match self.info(product).filter(|_| self.products.get(lot.product) == Some(&RowOutcome::New)) {
+            Some(info) => pack_contents(info),
+            None => own::batch_contents(index.view(), index, &(member, product.clone(), lot.lot.clone()))?,
+        })
+    }
+
+    /// Turns the new packs that are not full into loose units, because a pack is recorded full. Refuses those for which
+    /// that is impossible, and those with more units than a pack has.
+    fn opened_packs(&mut self, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<ListedQuantity>, Problem> {
+        let mut opened = Vec::new();
+        for (at, (quantity, unit)) in self.list.pack_units.clone() {
+            let entry = Entry::Pack(at);
+            let found = self.lot_position(entry).zip(self.lot_of(entry));
+            let Some((position, (lot, _))) = found.filter(|_| self.packs.get(at) == Some(&RowOutcome::New)) else {
+                continue;
+            };
+            let Some(product) = self.codes.get(lot.product) else { continue };
+            let (contents, is_outside) = (self.contents(index, member, product, lot)?, self.is_outside(lot.product));
+            let location = self.list.pack_locations.get(&at).cloned();
+            let listed = ListedQuantity { row: self.row(entry), lot: position, quantity, unit: Some(unit), location };
+            match amount(&listed, contents, true).map_or(0, |amount| amount.loose) {
+                loose if loose == 0 || loose == contents.size() => {}
+                loose if loose < contents.size() && is_outside => {
+                    self.packs.get_mut(at).into_iter().for_each(|outcome| *outcome = RowOutcome::Known);
+                    opened.push(listed);
+                }
+                loose => {
+                    let problem = invalid::value("quantity", &loose.to_string(), "invalid.units-in-pack");
+                    self.refuse(entry, problem.with("expected", contents.size()));
+                }
+            }
+        }
+        Ok(opened)
     }
 
     /// Returns the list's quantities. A program may have filled in only the numbers of packs.
@@ -306,7 +348,7 @@ impl ImportPlan {
         }
     }
 
-    fn lot_of(&self, entry: Entry) -> Option<(&medproof_lists::ListedLot, RowOutcome)> {
+    fn lot_of(&self, entry: Entry) -> Option<(&ListedLot, RowOutcome)> {
         let position = self.lot_position(entry)?;
         self.list.lots.get(position).zip(self.lots.get(position).copied())
     }

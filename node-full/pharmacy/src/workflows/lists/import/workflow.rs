@@ -41,7 +41,7 @@ pub fn prepare_stock(
     (origin, is_opening): (Option<GoodsOrigin>, Option<bool>),
 ) -> Result<ImportPlan, Problem> {
     let mut importer = Importer::new(node, member, origin)?;
-    importer.is_opening = is_opening.unwrap_or(!list.stock.is_empty());
+    importer.is_opening = is_opening.unwrap_or(list.has_quantity_column || !list.stock.is_empty());
     terms::identify(node, member, &mut list)?;
     let mut plan = ImportPlan::of_importer(
         &LedgerIndex::new(&node.view()),
