@@ -344,3 +344,20 @@ async fn a_late_move_is_held_for_an_excursion_whichever_is_entered_first() {
         assert_eq!([staff.units(&gtin(1), "on_hand").await, staff.units(&gtin(1), "usable").await], [60, 10]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_report_has_the_units_that_patients_got_from_an_opened_pack() {
+    let pharmacy = Pharmacy::new().await;
+    let code = pack_code(&gtin(1), "L1", "S1");
+    pharmacy.staff().receive(json!([line(&code, "Fridge", 8, 60)])).await;
+    for (hour, count) in [(2, 1), (7, 2), (7, 3)] {
+        let patient = pharmacy.at(hour).patient().await;
+        pharmacy
+            .staff()
+            .post("/v1/dispensings", json!({ "patient": patient, "code": code, "quantity": units(count) }))
+            .await;
+    }
+    let result = pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    assert_eq!(findings(&result), ["L1 on-hand 4 exceeded", "L1 dispensed 5 exceeded", "L1 dispensed 1 within"]);
+    assert_eq!(pharmacy.patients(&result).await.len(), 2);
+}

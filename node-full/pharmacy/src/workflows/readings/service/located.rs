@@ -58,7 +58,9 @@ pub(super) fn stock(
     for (pack, stays) in packs {
         let stays = extent.intersection(&stays.into_iter().collect());
         if let Some(booked) = book.pack(&pack)?.filter(|_| !stays.is_empty()) {
-            stock.push(Monitored::booked(book, pack, booked, stays)?);
+            let monitored = Monitored::booked(book, pack, booked, stays)?;
+            stock.extend(monitored.portions(book, member)?);
+            stock.push(monitored);
         }
     }
     Ok(stock)

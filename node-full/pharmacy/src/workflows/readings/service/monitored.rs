@@ -4,6 +4,7 @@ use super::periods::Periods;
 use crate::{
     domain::{
         medicines::{service::own::BatchKey, types::quantity::PackContents},
+        pack_history::{DispensingEvent, HistoryReader},
         stock::{
             counted::service::batch::Batch,
             inventory::service::book::{BookedPack, Flow, Location, StockBook, StockKey},
@@ -14,7 +15,7 @@ use crate::{
 use medproof_basics::error::Result;
 use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::items::CanonicalItem;
-use medproof_rules::body::SiteId;
+use medproof_rules::body::{SiteId, number};
 
 #[derive(Clone)]
 pub(super) struct Monitored {
@@ -35,6 +36,8 @@ pub(super) enum Stock {
     Counted(SiteId),
     /// Counted units that left at this time, in Unix ms.
     Departed(u64),
+    /// Units that a patient got from a pack before the last of it left. They are only reported.
+    Portion,
 }
 
 #[derive(Clone)]
@@ -76,6 +79,24 @@ impl Monitored {
         let ward = booked.location.ward().filter(|_| booked.is_on_hand());
         let goods = Some(Goods::of_pack(book, &pack, booked.lot, booked.units)?);
         Ok(Self { stock: Stock::Item(CanonicalItem::Pack(pack)), goods, fate, ward, stays })
+    }
+
+    /// Describes the units that patients got from this pack, apart from those that emptied it.
+    pub(super) fn portions(&self, book: &StockBook, member: MemberId) -> Result<Vec<Self>> {
+        let (Some(CanonicalItem::Pack(pack)), Some(goods)) = (self.item(), &self.goods) else { return Ok(Vec::new()) };
+        if goods.units >= goods.contents.size() {
+            return Ok(Vec::new());
+        }
+        let mut given = HistoryReader::new(&book.index()).read(pack)?.dispensings;
+        given.retain(|it| it.head.member == member && it.head.kind == number::DISPENSE_PARTLY);
+        let portion = |it: &DispensingEvent| Self {
+            stock: Stock::Portion,
+            goods: Some(Goods { units: it.outstanding().into(), ..goods.clone() }),
+            fate: StockFate::Dispensed,
+            ward: None,
+            stays: self.stays.intersection(&Periods::one(0..it.head.time.0)),
+        };
+        Ok(given.iter().map(portion).collect())
     }
 
     pub(super) const fn item(&self) -> Option<&CanonicalItem> {
