@@ -125,3 +125,21 @@ async fn a_part_stays_a_part_after_the_rest_went_back_to_the_supplier() {
     take_back(staff, &gtin(1), json!({ "dispensing": done["id"], "code": code })).await;
     assert_eq!(on_hand_and_usable(staff).await, [96, 90]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_released_box_leaves_from_where_it_is() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.post("/v1/wards", json!({ "name": "Counter" })).await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    staff.receive(json!([{ "code": code, "medicine": super::tablets("Examplol") }])).await;
+    let mut given = staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await;
+    for location in [None, Some("Counter")] {
+        take_back(staff, &gtin(1), json!({ "dispensing": given["id"], "code": code, "location": "Counter" })).await;
+        let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+        staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Sealed" })).await;
+        given =
+            staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code, "location": location })).await;
+        assert_eq!(on_hand_and_usable(staff).await, [0, 0]);
+    }
+}

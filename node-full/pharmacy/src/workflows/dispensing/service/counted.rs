@@ -77,19 +77,14 @@ pub fn catch_up(node: &Node, records: &PatientRecordStore) -> Result<(), NodeErr
 
 /// Finds the counted batch that a request names. Returns `None` if it is about a pack with a serial.
 pub(super) fn named_batch(handout: &Handout<'_>) -> Result<Option<NamedBatch>, Problem> {
-    let Handout { node, call, request, .. } = handout;
+    let Handout { node, call, .. } = handout;
     let name = handout.batch_name();
-    // A batch number or a location beside a serial may be meant for a counted box, which is on the ledger by now.
-    let is_about_box = request.quantity.is_some() || request.lot.is_some();
     let without_lot = BatchName { lot: None, ..name };
-    if is_about_box && name.code.is_some() && matches!(find(node, call.caller.member, without_lot), Ok(None)) {
+    if handout.may_mean_box() && name.code.is_some() && matches!(find(node, call.caller.member, without_lot), Ok(None))
+    {
         return Ok(None);
     }
-    let named = find(node, call.caller.member, name)?;
-    if named.is_none() {
-        refuse_location(request.location.as_deref())?;
-    }
-    Ok(named)
+    find(node, call.caller.member, name)
 }
 
 /// Dispenses from stock without serials.

@@ -104,10 +104,23 @@ enum Source {
 
 impl Handout<'_> {
     fn source(&self) -> Result<Source, Problem> {
-        Ok(match counted::named_batch(self)? {
-            Some(named) => Source::Counted(named),
-            None => Source::Pack(scanned_pack(&LedgerIndex::new(&self.node.view()), &self.request.code)?),
-        })
+        if let Some(named) = counted::named_batch(self)? {
+            return Ok(Source::Counted(named));
+        }
+        let view = self.node.view();
+        let index = LedgerIndex::new(&view);
+        let pack = scanned_pack(&index, &self.request.code)?;
+        let returned = || returned_boxes::available(&index, self.call.caller.member, &pack, Some(&self.call.id));
+        if self.request.location.is_some() && !self.may_mean_box() && returned()?.is_none() {
+            counted::refuse_location(self.request.location.as_deref())?;
+        }
+        Ok(Source::Pack(pack))
+    }
+
+    /// Returns true if a batch number or a location beside a serial may be meant for a counted box, which is on the
+    /// ledger by now.
+    const fn may_mean_box(&self) -> bool {
+        self.request.quantity.is_some() || self.request.lot.is_some()
     }
 
     /// Returns the request's name for counted stock.

@@ -14,7 +14,7 @@ use crate::{
 };
 use medproof_core::identity::PackId;
 use medproof_ledger::index::LedgerIndex;
-use medproof_platform::api::{names, problem::Problem};
+use medproof_platform::api::{invalid, names, problem::Problem};
 use medproof_rules::Rule;
 use tokio::task::block_in_place;
 
@@ -46,7 +46,13 @@ fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>
     if let Some(leaf) = index.lot_of(pack)?.filter(|it| !it.lot.is_same(&batch.lot)) {
         usability.require(&pack.product, &leaf.lot, Purpose::HandOut)?;
     }
-    let site = handout.location()?;
+    // Like any pack with a serial, the box leaves from where it is.
+    let chosen = counted::chosen_site(node, member, request.location.as_deref(), handout.site)?;
+    let site = match (chosen, batch.sites(&view, member)?.as_slice()) {
+        (Some(site), _) | (None, &[site]) => site,
+        (None, sites) if sites.is_empty() || sites.contains(&handout.site) => handout.site,
+        (None, _) => return Err(invalid::parameter("location").because("invalid.box-location")),
+    };
     let contents = batch.stock(&view, &index, member, site)?.contents;
     let units = handout.amount_from(contents)?.map_or(left, |units| units.get().into());
     if units > left {
