@@ -33,6 +33,9 @@ pub(crate) enum StockValueCommand {
         /// Remove the price.
         #[arg(long)]
         remove: bool,
+        /// The last price was mistyped: change it for the dispensings since it was set too.
+        #[arg(long, requires = "price")]
+        correct: bool,
     },
     /// Enter the cost of stock that was received without one.
     Cost {
@@ -75,8 +78,8 @@ pub(crate) enum StockValueCommand {
 impl StockValueCommand {
     pub(crate) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         match self {
-            Self::Prices { product, price, remove: _ } => {
-                prices(context, node, product.map(|product| NewPrice { product, price }))
+            Self::Prices { product, price, remove: _, correct } => {
+                prices(context, node, product.map(|product| NewPrice { product, price }), correct)
             }
             Self::Cost { product, lot, price, revalue } => {
                 let cost = NewCost { product, lot, price, revalue };
@@ -106,10 +109,10 @@ pub(super) fn money(output: &Printer, amount: Option<&str>) -> String {
     amount.map_or_else(|| output.phrase("word.missing", &[]), str::to_owned)
 }
 
-fn prices(context: &CommandContext, node: &NodeClient, new: Option<NewPrice>) -> Result<CommandOutput> {
+fn prices(context: &CommandContext, node: &NodeClient, new: Option<NewPrice>, correct: bool) -> Result<CommandOutput> {
     let (path, labels) = ("/v1/stock/prices", DisplayNameResolver::new(context));
     if let Some(new) = new {
-        node.post_without_response(path, &new)?;
+        node.post_without_response(if correct { "/v1/stock/prices/correct" } else { path }, &new)?;
     }
     let view = node.get(path, &[])?;
     let PriceList { currency, prices, .. } = typed(&view)?;

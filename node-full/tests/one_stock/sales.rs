@@ -293,3 +293,20 @@ async fn pages_count_packs_at_several_locations_and_rows_of_an_earlier_release()
     assert_eq!(total("").await, 9);
     staff.check_sale_pages("from=2020-01-01").await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mistyped_price_is_corrected_until_its_month_is_closed() {
+    let node = crate::test_node::TestNode::region(&crate::jobs::unlimited()).await;
+    let (staff, product) = (Staff::of(&node, HOSPITAL), gtin(1));
+    let (patient, price) = (staff.patient().await, |price| json!({ "product": product, "price": price }));
+    staff.buy(&product, 3, "5").await;
+    assert_eq!(staff.refusal("/v1/stock/prices/correct", price("8")).await, "request.parameter");
+    for typed in ["7", "80"] {
+        staff.set("/v1/stock/prices", price(typed)).await;
+        staff.post("/v1/dispensings", request(&patient, &product, packs(1))).await;
+    }
+    staff.set("/v1/stock/prices/correct", price("8")).await;
+    assert_eq!(staff.amounts().await, "0 15 10 0 5 15");
+    staff.post("/v1/stock/value/close", super::months::end_month(&node).0).await;
+    assert!(staff.send("/v1/stock/prices/correct", &price("9")).await.text().contains("closed month"));
+}

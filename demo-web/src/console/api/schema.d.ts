@@ -3869,6 +3869,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stock/prices/correct": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Corrects the last selling price, also for the dispensings since it was set */
+        post: operations["post_stock_prices_correct"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/stock/quarantine": {
         parameters: {
             query?: never;
@@ -7605,6 +7622,11 @@ export interface components {
             /** Format: uint32 */
             row: number;
             serial: string;
+            /** @description The quantity and its unit as the list writes them. Fewer units than a pack has mean an opened one. */
+            units?: [
+                number,
+                string
+            ] | null;
         };
         /** @description A price in a part of a list. */
         ListedPrice: {
@@ -22669,6 +22691,51 @@ export interface operations {
         };
     };
     post_stock_prices: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewPrice"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Success. The response has no body. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_stock_prices_correct: {
         parameters: {
             query?: never;
             header?: {

@@ -53,6 +53,17 @@ pub(crate) async fn set_price(State(app): State<SharedState>, context: RequestCo
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
+/// Corrects a selling price.
+pub(crate) async fn correct_price(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (new, caller) = (request::json(&context, &bytes)?, context.caller()?);
+    block_in_place(|| value::correct_price(&app.node, caller, &new))?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}
+
 /// Enters a cost.
 pub(crate) async fn enter_cost(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let (new, member) = (request::json(&context, &bytes)?, context.caller()?.member);

@@ -26,6 +26,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(MAINTAIN_MEDICINES)
         .body::<NewPrice>()
         .returns_empty(StatusCode::NO_CONTENT),
+    Route::post("/v1/stock/prices/correct", |method| on(method, handlers::correct_price))
+        .summary("Corrects the last selling price, also for the dispensings since it was set")
+        .allow(MAINTAIN_MEDICINES)
+        .body::<NewPrice>()
+        .returns_empty(StatusCode::NO_CONTENT),
     Route::post("/v1/stock/costs", |method| on(method, handlers::enter_cost))
         .summary("Enters a missing cost, or revalues stock")
         .allow(MAINTAIN_MEDICINES)

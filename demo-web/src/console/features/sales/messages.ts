@@ -50,6 +50,10 @@ export const MESSAGES = defineMessages({
   noPrices: ["No medicine has a selling price yet", "尚未设置零售价"],
   setPrice: ["Set a price", "设置零售价"],
   change: ["Change", "修改"],
+  mistypedPrice: [
+    "The last price was mistyped. Correct the dispensings since it was set too.",
+    "上次价格录入有误，同时更正此后已发药品的金额",
+  ],
   priceHint: [
     "It applies from now on. Earlier dispensings keep their price. Leave it empty to remove it.",
     "保存后立即生效，已发药品的价格不变。留空则删除价格。",

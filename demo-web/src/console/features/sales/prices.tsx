@@ -63,12 +63,14 @@ export function Prices(): ReactNode {
         )}
       </Loaded>
       {edited && (
-        <FormDialog<Price>
+        <FormDialog<Price & { isMistyped?: boolean }>
           title={t("setPrice")}
           success={t("priceSaved")}
           initialValues={edited}
-          onSubmit={({ product, price }) =>
-            api.POST("/v1/stock/prices", { body: { product, price: typedPrice(price) || null } })
+          onSubmit={({ product, price, isMistyped }) =>
+            api.POST(isMistyped ? "/v1/stock/prices/correct" : "/v1/stock/prices", {
+              body: { product, price: typedPrice(price) || null },
+            })
           }
           onClose={() => setEdited(undefined)}
         >
@@ -76,6 +78,11 @@ export function Prices(): ReactNode {
             <MedicineSelect disabled={edited.product !== undefined} />
           </Form.Item>
           <PriceField name="price" label={t("price")} extra={t("priceHint")} currency={query.data?.currency} />
+          {edited.product !== undefined && (
+            <Form.Item name="isMistyped" valuePropName="checked">
+              <Checkbox>{t("mistypedPrice")}</Checkbox>
+            </Form.Item>
+          )}
         </FormDialog>
       )}
     </>

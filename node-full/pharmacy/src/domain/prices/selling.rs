@@ -16,9 +16,12 @@ use medproof_basics::{
     error::NodeError,
     identifiers::product_text,
 };
-use medproof_core::identity::{MemberId, ProductCode};
+use medproof_core::{
+    header::UnixMillis,
+    identity::{MemberId, ProductCode},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{invalid, problem::Problem};
 use serde::{Deserialize, Serialize};
 
 /// The changes of one product's price, oldest first, after those of its linked codes.
@@ -33,6 +36,15 @@ struct PriceChange {
 
 /// Sets the price under each of the medicine's codes that has the same pack size.
 pub fn set(node: &Node, caller: &Caller, new: &NewPrice) -> Result<(), Problem> {
+    change(node, caller, new, None)
+}
+
+/// Replaces the last price from the moment at which it was set. Refuses that if it was before `open_from`.
+pub(crate) fn correct(node: &Node, caller: &Caller, new: &NewPrice, open_from: UnixMillis) -> Result<(), Problem> {
+    change(node, caller, new, Some(open_from))
+}
+
+fn change(node: &Node, caller: &Caller, new: &NewPrice, open_from: Option<UnixMillis>) -> Result<(), Problem> {
     let (view, member) = (node.view(), caller.member);
     let index = LedgerIndex::new(&view);
     let product = canonical(&index, new.product.trim())?;
@@ -41,7 +53,14 @@ pub fn set(node: &Node, caller: &Caller, new: &NewPrice) -> Result<(), Problem> 
     let price = price.map(|price| Price::new(price, &currency, contents.per_pack));
     let codes = same_packs(&index, member, &links::products(&index, member, &product)?)?;
     node.db().write(member, |tx| {
-        let change = PriceChange { price, staff: caller.subject.clone(), mark: Mark::now(node, tx, member)? };
+        let last = PRICES.get(tx, &(member, product.clone()))?.unwrap_or_default().pop().map(|last| last.mark);
+        let mark = match (open_from, last) {
+            (None, _) => Mark::now(node, tx, member)?,
+            (Some(open_from), Some(mark)) if mark.time_ms >= open_from.0 => mark,
+            (_, Some(_)) => return Err(invalid::parameter("price").because("invalid.price-closed")),
+            (_, None) => return Err(invalid::parameter("price").because("invalid.no-price")),
+        };
+        let change = PriceChange { price, staff: caller.subject.clone(), mark };
         for key in codes.into_iter().map(|code| (member, code)) {
             let mut changes = PRICES.get(tx, &key)?.unwrap_or_default();
             if changes.last().and_then(|last| last.price.as_ref()) != change.price.as_ref() {

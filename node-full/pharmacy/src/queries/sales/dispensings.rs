@@ -5,7 +5,7 @@
 
 use super::{
     books::Books,
-    handovers::{self, Handover},
+    handovers::Handover,
     movements::{MedicineHistory, Posting},
     page::{PagePart, Place, SalePage},
     resized::LineSize,

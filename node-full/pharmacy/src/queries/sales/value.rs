@@ -12,12 +12,14 @@ use super::{
 use crate::domain::{
     medicines::service::past_links::{self, PastLinks},
     money::format_amount,
+    prices::{selling, types::NewPrice},
     settings,
     stock::inventory::service::balance::{BalanceQuery, Period},
 };
 use medproof_basics::{caller::Caller, clock::format_day, identifiers::product_text, messages::Language};
 use medproof_core::{
     coverage::is_same_lot,
+    header::UnixMillis,
     identity::{Day, Lot, MemberId, ProductCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -83,6 +85,13 @@ pub fn close(node: &Node, caller: &Caller, new: &NewMonthClose) -> Result<MonthC
     let close = MonthClose { time_ms: node.clock().now().0, staff: caller.subject.clone() };
     let month = ClosedMonth { close, currency: report.currency };
     Ok(node.db().write(caller.member, |tx| closing::save(tx, (caller.member, first), month, statement))?)
+}
+
+/// Corrects a mistyped selling price, also for the dispensings since it was set, unless a closed month has some of that time.
+pub fn correct_price(node: &Node, caller: &Caller, new: &NewPrice) -> Result<(), Problem> {
+    let last_closed = closing::first_days(&node.view(), caller.member)?.into_iter().max();
+    let open_from = last_closed.map_or(UnixMillis(0), |first| Period::month_of(first).times(node).end);
+    selling::correct(node, caller, new, open_from)
 }
 
 /// Returns true if a batch, or without `lot` any batch of the medicine, has ever had stock without a cost.
