@@ -80,7 +80,7 @@ impl Staff<'_> {
     }
 }
 
-fn letter(lines: Value) -> Value {
+pub(super) fn letter(lines: Value) -> Value {
     Value::from_iter([("issuer", json!("Example Pharma")), ("severity", json!(2)), ("lines", lines)])
 }
 

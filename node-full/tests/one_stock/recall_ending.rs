@@ -1,6 +1,13 @@
 //! Ordering a recall, collecting its packs, and closing it.
 
-use super::{HOSPITAL, REGULATOR, Staff, gtin, outside::recall, pack_code, region, tablets};
+use super::{
+    HOSPITAL, REGULATOR, Staff, gtin,
+    letters::{LETTERS, letter},
+    outside::recall,
+    pack_code,
+    prescriptions::with,
+    region, tablets,
+};
 use crate::{jobs::unlimited, test_node::TestNode};
 use medproof_basics::caller::{PurposeOfUse, StaffRole};
 use medproof_core::identity::MemberId;
@@ -46,5 +53,32 @@ async fn a_regulator_that_is_a_hospital_too_is_offered_the_recall_of_outside_goo
         let token = node.token_of(MemberId(REGULATOR), &[role], PurposeOfUse::Treat);
         let batch = node.call("GET", &format!("/v1/lots/details?product={}&lot=A1", gtin(1)), Some(&token), "").await;
         assert_eq!(batch.json()["measures"].as_array().unwrap().contains(&json!("recall")), is_offered);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_counts_only_for_the_recall_that_it_was_about() {
+    for has_letter in [false, true] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let ([code, ..], patient) = (receive_packs(staff).await, staff.patient().await);
+        staff.post("/v1/dispensings", json!({ "patient": patient, "code": code })).await;
+        let order = async |measure, severity| {
+            let order = json!({ "product": gtin(1), "lot": "A1", "measure": measure, "severity": severity });
+            Staff::of(&node, REGULATOR).post("/v1/recalls", order).await;
+            staff.progress(&gtin(1), "A1").await["patients"]["reached"].take()
+        };
+        if has_letter {
+            let lines = json!([{ "products": [gtin(1)], "text": "A1" }]);
+            staff.post(LETTERS, with(letter(lines), "severity", 3)).await;
+        } else {
+            order("recall", 3).await;
+        }
+        staff.reach(&patient, &json!(format!("recall {} A1", gtin(1)))).await;
+        if has_letter {
+            assert_eq!(order("recall", 3).await, 1);
+        }
+        assert_eq!(order("lift", 0).await, 1);
+        assert_eq!(order("recall", 1).await, 0);
     }
 }

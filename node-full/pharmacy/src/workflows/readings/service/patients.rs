@@ -88,7 +88,7 @@ pub fn recipients(
         for lot in search.corrected_lots(batch, &own)?.iter().chain([&own]) {
             let is_own = *lot == own;
             let unaffected = search.unaffected_dispensings(batch)?;
-            let mut selection = Selection::of_batch(finder, &[names::product(&batch.product)?], Some(lot))?;
+            let mut selection = Selection::of_batch(node, finder, &[names::product(&batch.product)?], Some(lot))?;
             selection.filter = Some(Box::new(move |pack, time| {
                 let is_meant = is_own || pack.is_some_and(|pack| batch.packs.contains_key(pack.serial.as_str()));
                 Ok(is_meant && search.is_affected(batch, pack, time, &unaffected)?)

@@ -52,7 +52,7 @@ fn open_recalls<'a>(node: &Node, finder: &MedicineFinder<'_>) -> Result<Vec<Sele
             && recall.closed_ms.is_none()
             && !COMPLETIONS.contains(rows, &(member, recall.position))?
         {
-            selections.push(Selection::of_batch(finder, &[product], lot.as_ref())?);
+            selections.push(Selection::of_batch(node, finder, &[product], lot.as_ref())?);
         }
     }
     Ok(selections)

@@ -155,7 +155,7 @@ fn count_patients(
 ) -> std::result::Result<PatientProgress, Problem> {
     let view = node.view();
     let finder = &MedicineFinder::new(LedgerIndex::new(&view), member);
-    let selections = &[Selection::of_batch(finder, std::slice::from_ref(product), lot.as_ref())?];
+    let selections = &[Selection::of_batch(node, finder, std::slice::from_ref(product), lot.as_ref())?];
     let totals = RecipientSearch { node, records, finder, selections }.totals()?;
     let lost = lost::list(&finder.index, member, product, lot.as_ref().map(Lot::as_str))?.len() as u64;
     let [unknown, without_patient, unidentified] =

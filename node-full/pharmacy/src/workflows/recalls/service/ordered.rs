@@ -4,6 +4,7 @@ use crate::domain::{
     medicines::service::goods_events::{self, GoodsEvents},
     restrictions::{
         letters::orders::{self, Target},
+        notices,
         restricted::is_recalled,
     },
 };
@@ -11,7 +12,7 @@ use medproof_basics::error::Result;
 use medproof_core::log::LeafIndex;
 use medproof_ledger::{index::LedgerIndex, node::Node, notices::RECALL_KINDS};
 use medproof_platform::{history, projection::Projected};
-use medproof_rules::body::number;
+use medproof_rules::body::{Act, Severity, number};
 
 /// A recall or withdrawal that is in force on the ledger.
 pub(super) struct OrderedRecall {
@@ -45,6 +46,31 @@ impl OrderedRecall {
         let Some(target) = target_at(&LedgerIndex::new(&node.view()), position)? else { return Ok(None) };
         Ok(Self::find(node, &target)?.filter(|it| it.position == position))
     }
+}
+
+/// Returns the time of the newest recall in force that covers a batch, or a whole product, in Unix ms. Leaves out those that
+/// are no more severe than `known`, the class under which the member knows of the recall already.
+pub(super) fn news_ms(node: &Node, (product, lot): &Target, known: Option<u8>) -> Result<u64> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let lots = lot.as_ref().map_or(Ok(Vec::new()), |lot| notices::matching_lots(&index, product, Some(lot)))?;
+    let rank = |severity: u8| if severity == Severity::NotStated as u8 { u8::MAX } else { severity };
+    let mut news_ms = 0;
+    for lot in lots.into_iter().map(Some).chain([None]) {
+        let Some(recall) = OrderedRecall::find(node, &(product.clone(), lot))? else { continue };
+        let at = LeafIndex(recall.position);
+        let severity = match history::act_at(&index, at)? {
+            Act::LotRecall(it) | Act::LotWithdraw(it) => it.severity,
+            Act::ProductRecall(it) | Act::ProductWithdraw(it) => it.severity,
+            Act::LotRecallReason(it) => it.measure.severity,
+            Act::ProductRecallReason(it) => it.measure.severity,
+            _ => Severity::NotStated,
+        };
+        if known.is_none_or(|known| rank(severity as u8) < rank(known)) {
+            news_ms = news_ms.max(history::block_time(&index, at)?.0);
+        }
+    }
+    Ok(news_ms)
 }
 
 /// Returns the lot or product that the event at `position` names.

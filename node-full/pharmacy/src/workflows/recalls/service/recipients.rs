@@ -99,7 +99,7 @@ pub fn of_batch(
     if products.is_empty() && lot.is_none() {
         names::product(code)?;
     }
-    RecipientSearch { node, records, finder, selections: &[Selection::of_batch(finder, &products, lot)?] }
+    RecipientSearch { node, records, finder, selections: &[Selection::of_batch(node, finder, &products, lot)?] }
         .list(caller, page)
 }
 

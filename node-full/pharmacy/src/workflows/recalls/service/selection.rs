@@ -1,5 +1,6 @@
 //! The goods that one recall, one line of a letter or one temperature alert is about.
 
+use super::ordered;
 use crate::{
     domain::{
         doses::Dose,
@@ -30,6 +31,7 @@ use medproof_core::{
     coverage::{Coverage, RecallScope},
     identity::{Lot, PackId, ProductCode},
 };
+use medproof_ledger::node::Node;
 use medproof_platform::api::problem::Problem;
 use std::collections::BTreeSet;
 
@@ -101,6 +103,7 @@ impl Selection<'_> {
 
     /// Selects one batch, or all of a product.
     pub(crate) fn of_batch(
+        node: &Node,
         finder: &MedicineFinder<'_>,
         codes: &[ProductCode],
         lot: Option<&Lot>,
@@ -110,9 +113,15 @@ impl Selection<'_> {
         let mut selection = Self::of_line(finder, &line)?;
         let matcher = Matcher::new(finder.index, finder.member);
         for code in codes {
+            let mut newest = None;
             for hit in matcher.hits(&matcher.goods(code, lot)?)?.iter().filter(|hit| hit.is_certain()) {
-                selection.news_ms =
-                    selection.news_ms.max(store::require(finder.index.view(), finder.member, &hit.letter)?.news_ms());
+                let letter = store::require(finder.index.view(), finder.member, &hit.letter)?;
+                newest = newest.max(Some((letter.news_ms(), letter.severity)));
+            }
+            let (letter_ms, severity) = newest.unzip();
+            for linked in links::products(&finder.index, finder.member, code)? {
+                let ordered_ms = ordered::news_ms(node, &(linked, lot.cloned()), severity)?;
+                selection.news_ms = selection.news_ms.max(ordered_ms).max(letter_ms.unwrap_or(0));
             }
             for recalled in BTreeSet::from([lot.cloned(), None]) {
                 for line in foreign::letter(finder, &(code.clone(), recalled))?.lines {
