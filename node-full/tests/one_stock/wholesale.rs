@@ -476,3 +476,40 @@ async fn an_opened_counted_pack_is_on_the_road_until_its_seller_has_it() {
         assert_eq!([seller.balanced_units(&gtin(1)).await, buyer.balanced_units(&gtin(1)).await], [186, 4]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn goods_that_the_other_party_has_booked_are_not_reversed() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let reversal = |booked: Value| json!({ "entry": booked["entries"][0]["number"], "reason": "Typo" });
+    let comparison = async || seller.get("/v1/purchase-orders").await["orders"][0]["comparison"].take();
+    let shipment = reversal(seller.post(SHIP, goods("A1", 8)).await);
+    buyer.post("/v1/goods-in", goods("A1", 9)).await;
+    assert_eq!(comparison().await, "differs");
+    seller.post(SHIP, goods("A1", 1)).await;
+    assert!(seller.send("/v1/stock/reverse", &shipment).await.text().contains("buyer has received"));
+    let sent_back = reversal(buyer.post("/v1/stock/return", goods("A1", 3)).await);
+    let taken_back = reversal(seller.post(TAKE_BACK, goods("A1", 3)).await);
+    assert!(buyer.send("/v1/stock/reverse", &sent_back).await.text().contains("supplier has taken"));
+    seller.post("/v1/stock/reverse", taken_back).await;
+    buyer.post("/v1/stock/reverse", sent_back).await;
+    assert_eq!([seller.balanced_units(&gtin(1)).await, buyer.balanced_units(&gtin(1)).await], [110, 90]);
+    assert_eq!(comparison().await, "matches");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_are_received_only_on_the_order_that_they_were_shipped_on() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "8", json!(codes[..1])).await;
+    sell(&node, "9", json!(codes[1..2])).await;
+    let delivery = |order| json!({ "order": order, "lines": [{ "code": codes[1] }] });
+    for (path, body) in
+        [("/v1/goods-in", delivery("PO-8")), ("/v1/packs/receive?order=PO-8&override=Anyway", json!(codes[1..2]))]
+    {
+        assert!(buyer.send(path, &body).await.text().contains("shipped on the order PO-9"), "{path}");
+    }
+    buyer.post("/v1/goods-in", delivery("PO-9")).await;
+    assert_eq!(buyer.amounts().await, "0 9 0 0 9 0");
+}

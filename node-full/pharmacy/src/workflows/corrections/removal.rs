@@ -79,6 +79,10 @@ pub fn reverse(
         let right = right.map_or(Ok(0), |it| it.units(contents))?;
         let sent = |rows| purchase.as_ref().map_or(Ok(None), |it| it.sent_packs(rows, &batch.product, &batch.lot));
         let sent_before = sent(journal.tx)?;
+        let held_twice = |rows| match (&sale, &purchase) {
+            (Some(sale), _) => sale.held_twice(rows),
+            (_, purchase) => purchase.as_ref().map_or(Ok(0), |it| it.held_twice(rows)),
+        };
         if entry.sale().is_some_and(|it| it.is_return) {
             journal.correct_return((&batch, None), &entry, right, details(&entry, &reason))?;
         } else if booked <= 0 || booked == right {
@@ -86,7 +90,12 @@ pub fn reverse(
         } else if sale.is_some() && right > booked {
             return Err(invalid::parameter("quantity").because("invalid.shipment-increase"));
         } else {
+            let before = held_twice(journal.tx)?;
             book(journal, (&batch, &entry, root), [booked, right], reason)?;
+            if held_twice(journal.tx)? > before {
+                let cause = if sale.is_some() { "invalid.shipment-received" } else { "invalid.return-received" };
+                return Err(invalid::parameter("entry").because(cause));
+            }
         }
         if let Some(sale) = &sale {
             let fits =

@@ -1,6 +1,7 @@
 //! Sums what the parties of an order have shipped, received and returned, by batch.
 
-use super::{index::Orders, tally::Tally};
+use super::{Order, index::Orders, tally::Tally};
+use medproof_basics::db::Readable;
 use medproof_core::identity::{PackId, ProductCode};
 use medproof_platform::api::{names::product_text, problem::Problem};
 use std::collections::BTreeMap;
@@ -65,4 +66,11 @@ pub(super) fn sum_flows(orders: &Orders, tally: &Tally) -> Result<FlowsByBatch, 
     }
     tally.returning.iter().try_for_each(|pack| count(pack, true, &|it| it.returned += 1))?;
     Ok(all)
+}
+
+/// Counts the packs that are in the counted stock of both parties under the same batch number.
+pub(super) fn held_twice(orders: &Orders, rows: &impl Readable, order: &Order) -> Result<u64, Problem> {
+    let flows = sum_flows(orders, &Tally::with_reserved(orders, rows, order)?)?;
+    let counted = flows.iter().filter(|((.., has_serials), _)| !has_serials);
+    Ok(counted.map(|(_, it)| it.received.saturating_sub(it.shipped) + it.unannounced()).sum())
 }

@@ -83,16 +83,23 @@ impl<'a> OrderCheck<'a> {
         Ok(())
     }
 
-    /// Returns the items that the named order's supplier still holds, because it has not shipped them.
+    /// Returns the items that were not shipped on the named order: its supplier still holds them, or named another one.
     pub(crate) fn unshipped(&self, items: &[(usize, CanonicalItem)]) -> Result<Differences, Problem> {
         let Some(id) = self.named.filter(|_| self.direction == Direction::Receiving) else { return Ok(Vec::new()) };
         let orders = Orders::read(self.node)?;
         let order = Order::with_id(&orders, id)?;
-        let mut found = Vec::new();
+        let index = &orders.index();
+        let (mut reader, mut found) = (MovementReader::new(index), Vec::new());
         for (position, item) in items {
-            let holder = item_holder(&orders.index(), item)?;
+            let holder = item_holder(index, item)?;
             if holder.is_some() && holder == order.head.seller {
                 found.push((*position, Problem::new(Code::RequestOrderStep).because("missing-step.ship")));
+            } else if let Some(last) = reader.last_movement(item)?
+                && let Act::Ship(ship) = &last.body.act
+                && let Some(other) = purchase_of(&orders, self.member, ship.trade)?.filter(|other| other.id != id)
+            {
+                let problem = invalid::parameter("order").because("invalid.other-order");
+                found.push((*position, problem.with("number", Order::load(&orders, other)?.label())));
             }
         }
         Ok(found)

@@ -8,6 +8,7 @@ use super::{
     document::checked_text,
     expected::has_name,
     find,
+    flows::held_twice,
     index::Orders,
     open, product_key, statement,
     store::{self, BOOKINGS, Booking, RecordedPacks},
@@ -188,6 +189,11 @@ impl Purchase {
         let head = &self.order.head;
         let flow = statement::FLOWS.get(rows, &(head.id, head.buyer, product.clone(), lot.clone()))?;
         Ok(head.seller.map(|_| flow.map_or(0, |(sent, _)| sent)))
+    }
+
+    /// Counts the packs that are in the counted stock of both parties under the same batch number.
+    pub(crate) fn held_twice(&self, rows: &impl Readable) -> Result<u64, Problem> {
+        held_twice(&self.orders, rows, &self.order)
     }
 
     /// Returns the counted packs of a batch that came under the order, and have not gone back.

@@ -4,7 +4,7 @@ use super::{
     Order, OrderRole,
     compare::{Allowance, Direction},
     disputes, find,
-    flows::sum_flows,
+    flows::{held_twice, sum_flows},
     index::Orders,
     movement::wrong_supplier,
     product_key,
@@ -96,6 +96,11 @@ impl Sale {
         let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
         let progress = tally.progress(&self.orders.index(), self.order.head.buyer, &|_| true)?;
         Ok(progress.values().map(|it| -it.counted_in_transit.min(0)).sum())
+    }
+
+    /// Like [`Self::counted_twice`], but only under the same batch number.
+    pub(crate) fn held_twice(&self, rows: &impl Readable) -> Result<u64, Problem> {
+        held_twice(&self.orders, rows, &self.order)
     }
 
     /// Pairs each batch that the seller has taken back unannounced with each one that is still on its way back.
