@@ -224,6 +224,7 @@ fn commands_report_confirm_and_dismiss() {
     cli.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1", "A2"]);
     let [first, second] =
         ["A1", "A2"].map(|serial| cli.json(&["alert", "report", &scan(serial)])["id"].as_str().unwrap().to_owned());
+    assert_eq!(cli.json(&["alert", "show", &first])["packs"][0]["quarantine"], "recorded");
     let confirmed = cli.json(&["alert", "confirm", &first]);
     assert_eq!([&confirmed["packs"][0]["report"], &confirmed["packs"][0]["quarantine"]], ["recorded"; 2]);
     assert_eq!(cli.json(&["alert", "dismiss", &second])["packs"][0]["report"], "not-started");

@@ -37,7 +37,7 @@ pub(crate) enum AlertCommand {
         /// The alert's ID.
         id: String,
     },
-    /// Raise an alert for a suspect pack.
+    /// Raise an alert for a suspect pack, and quarantine it if it is in stock.
     Report {
         /// The code on the suspect pack.
         code: String,
@@ -106,7 +106,7 @@ impl AlertCommand {
                 typed::<Alert>(&node.post(
                     "/v1/alerts",
                     &[],
-                    &NewSuspicion { code, reason, signs: Vec::new(), confirmed, quarantine: false },
+                    &NewSuspicion { code, reason, signs: Vec::new(), confirmed, quarantine: true },
                 )?)?
                 .id
             }

@@ -122,7 +122,7 @@ test("a counted box is not called suspect, and goes on hold when it is reported"
   await receive({ code: gs1(gtin, "R1"), quantity: 3, medicine: { name_en: "Ramipril", pack_size: "10 tablets" } });
   const page = await open(t, `/scan/${encodeURIComponent(gs1(gtin, "R1", "S1"))}`);
   await shows(page, "You received this medicine by quantity");
-  await click(page, "Report as suspect");
+  await click(page, "Report suspect pack");
   await confirm(page, "Send report");
   assert.deepEqual(await stock(gtin), ["R1: 30 / 20"]);
 });

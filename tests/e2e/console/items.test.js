@@ -88,7 +88,7 @@ test("a nurse scans a pack, sees its verified journey, dispenses a part, undoes 
   await hasState(page, "Active");
   assert.deepEqual(await recorded(node, pack), [[curie, 0]]);
   const before = await alerts();
-  await click(page, "Report as suspect");
+  await click(page, "Report suspect pack");
   await page.getByRole("dialog").locator('button[type="submit"]').click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   assert.equal(await alerts(), before + 1);

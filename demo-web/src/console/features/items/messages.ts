@@ -155,7 +155,7 @@ export const FORM_MESSAGES = defineMessages({
   choosePatient: ["Choose a patient, or scan the wristband", "请选择患者或扫描腕带"],
   patientNotFound: ["Patient not found", "未找到患者"],
   otherPatient: ["Choose another patient", "更换患者"],
-  report: ["Report as suspect", "上报可疑药品"],
+  report: ["Report suspect pack", "上报可疑药品"],
   correctExpiry: ["Correct the expiry date", "更正有效期"],
   newExpiry: ["Correct expiry date", "正确的有效期"],
   expiryEffect: [

@@ -111,8 +111,8 @@ export const MESSAGES = defineMessages({
   report: ["Report discrepancy", "上报差异"],
   sendReport: ["Send report", "提交"],
   reportHint: [
-    "The supplier sees that you reported a discrepancy, and the report cannot be withdrawn. The details stay on your node, so give them to the supplier as well.",
-    "供应商会看到差异上报，且不可撤回。详细内容保存在本节点，请另行告知供应商。",
+    "The supplier reads this report with its description, and it cannot be withdrawn.",
+    "供应商会看到本次上报及差异说明，提交后不可撤回。",
   ],
   description: ["Description", "差异说明"],
   descriptionRequired: ["Describe what differs", "请说明差异情况"],
