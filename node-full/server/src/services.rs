@@ -40,7 +40,7 @@ use medproof_pharmacy::{
         readings::service::lookup::ReadingEvents,
         recalls::service::{alerts::HospitalAlerts, responses, review},
         reports::forwarding,
-        stocktakes::service::booking,
+        stocktakes::service::{booking, migration},
     },
 };
 use medproof_platform::{
@@ -102,6 +102,7 @@ impl Services {
         let audit = Arc::new(AuditLog::open(Arc::clone(&rows))?);
         notices::migrate(&node)?;
         suspects::service::migrate(&node)?;
+        migration::migrate(&node)?;
         ReturnInspection::start(&node)?;
         let records = PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone());
         records.set_time_zone(node.time_zone().clone());

@@ -7,6 +7,9 @@ use super::{
     prescriptions::{DISPENSE, packs, request, with},
     region, units,
 };
+use medproof_basics::db::{Table, Transaction};
+use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_rules::body::SiteId;
 use serde_json::{Value, json};
 
 const STORE: Option<&str> = Some("Store");
@@ -309,4 +312,25 @@ async fn a_late_paper_explains_a_count_although_its_box_was_scanned_since() {
         staff.post(path, json!({ "patient": staff.patient().await, "code": code, "quantity": units(count) })).await;
     }
     assert_eq!(staff.amounts().await, "0 100 10 0 90 ?");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_count_that_an_earlier_release_approved_is_not_repeated_by_a_correction() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 50).await;
+    let lost = staff.post("/v1/stock/write-off", json!({ "lines": [line("A1", 5)], "reason": "Wet" })).await;
+    count(staff, None, &[("A1", 50)]).await;
+    // Earlier releases have neither table.
+    let counts = Table::<((MemberId, ProductCode, Lot), SiteId, u64), ()>::new("stock-count");
+    let noted = Table::<(MemberId, u64), ()>::new("stocktake-noted");
+    let remove = |tx: &Transaction<'_>| {
+        counts.remove(tx, &counts.all(tx).keys().next().unwrap()?)?;
+        noted.remove(tx, &noted.all(tx).keys().next().unwrap()?)
+    };
+    node.node.db().write(MemberId(HOSPITAL), remove).unwrap();
+    let node = node.restarted().await.restarted().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.post("/v1/stock/reverse", json!({ "entry": lost["entries"][0]["number"], "reason": "Typo" })).await;
+    assert_eq!(staff.amounts().await, "0 500 0 0 500 0");
 }

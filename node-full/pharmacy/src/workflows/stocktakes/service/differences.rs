@@ -2,7 +2,7 @@
 
 use super::{
     StocktakeId, counted_stock, journal_site,
-    storage::{BATCHES, Count, LINES, Line, Record, SCANS, Scan},
+    storage::{BATCHES, Count, LINES, Line, NOTED, Record, SCANS, Scan},
 };
 use crate::{
     domain::{
@@ -181,6 +181,7 @@ pub(super) fn note_counts(
     stocktake: &Stocktake,
 ) -> Result<(), Problem> {
     let index = &book.index();
+    NOTED.insert(tx, &id, &())?;
     for ((_, pack), scan) in SCANS.under(tx, &id).collect::<Result<Vec<_>, _>>()? {
         if contents(book, id, &pack, &scan)?.is_some() {
             pack_counts::note_count(tx, index, &(id.member, pack), node.clock().now().0)?;

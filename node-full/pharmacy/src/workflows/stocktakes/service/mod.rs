@@ -11,6 +11,7 @@
 pub mod booking;
 pub mod counting;
 pub mod differences;
+pub mod migration;
 mod storage;
 
 use self::storage::SCOPE;

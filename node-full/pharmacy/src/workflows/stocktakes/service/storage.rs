@@ -123,7 +123,9 @@ fn index(id: &StocktakeId, record: &Record, entries: &mut IndexEntries) {
 /// A scope apart from the member's, so that comparing a large count with the books does not hold up dispensing.
 pub(super) const SCOPE: Scope = Scope::Named("stocktakes");
 
-const RECORDS: Table<StocktakeId, Json<Record>> = Table::new("stocktake").with_indexes(index);
+/// The approved stocktakes whose counts the corrections know of.
+pub(super) const NOTED: Table<StocktakeId, ()> = Table::new("stocktake-noted");
+pub(super) const RECORDS: Table<StocktakeId, Json<Record>> = Table::new("stocktake").with_indexes(index);
 const UNFINISHED: Table<(MemberId, Location), u64> = Table::new("stocktake-open");
 pub(super) const BEING_BOOKED: Table<StocktakeId, ()> = Table::new("stocktake-booking");
 pub(super) const SCANS: Table<(StocktakeId, PackId), Json<Scan>> = Table::new("stocktake-scan");

@@ -54,6 +54,14 @@ pub(crate) fn note_count(tx: &Transaction<'_>, index: &LedgerIndex<'_>, key: &Pa
     PACK_COUNTS.insert(tx, key, &(CountMark::new(index, key, time_ms)?, 0))
 }
 
+/// Like [`note_count`], for a count at `time_ms` that the pack's history has gone on from.
+pub(crate) fn note_earlier_count(tx: &Transaction<'_>, index: &LedgerIndex<'_>, key: &PackKey, time_ms: u64) -> Result {
+    let all = HistoryReader::new(index).read(&key.1)?.dispensings;
+    let dispensings = all.iter().filter(|it| it.head.time.0 <= time_ms).count() as u64;
+    let mark = CountMark { dispensings, time_ms, baseline: 0 };
+    PACK_COUNTS.insert(tx, key, &(CountMark { baseline: mark.refill(index, key)?, ..mark }, 0))
+}
+
 /// Returns the units that undos have put into a pack since a count after `time_ms`.
 pub(crate) fn refill(index: &LedgerIndex<'_>, key: &PackKey, time_ms: u64) -> Result<u64> {
     let mark = PACK_COUNTS.get(index.view(), key)?.filter(|(mark, _)| time_ms <= mark.time_ms);
