@@ -488,6 +488,7 @@ codes! {
     TokenSignature = "token.signature" => Unauthenticated,
     NodeStockLateEntry = "node.stock.late-entry" => Conflict,
     NodeStockNotReversed = "node.stock.not-reversed" => Conflict,
+    NodeStandbyVersion = "node.standby.version" => Internal,
 }
 
 const fn rule_kind(rule: Rule) -> ErrorKind {

@@ -16,6 +16,7 @@ use medproof_basics::{
     folder::{self, TaskTempDir},
 };
 use medproof_ledger::{chain::saved_signing_copy, node::store_key, recovery_key};
+use medproof_rules::RULES_VERSION;
 use medproof_store::{FeedPosition, Store, StoreError, StoreOptions};
 use std::path::Path;
 
@@ -59,7 +60,8 @@ impl Replica {
         self.catch_up(false)?.map_or(Ok(()), Err)?;
         self.require_fencing()?;
         let records_epoch = records_epoch(&self.staging.folder)?;
-        self.repository.write_json(STANDBY, &StandbyReport { time_ms: Clock::wall().now().0, records_epoch })?;
+        let report = StandbyReport { time_ms: Clock::wall().now().0, records_epoch, rules_version: RULES_VERSION };
+        self.repository.write_json(STANDBY, &report)?;
         let is_outdated = self.repository.heartbeat()?.is_some_and(|heartbeat| heartbeat.records_epoch > records_epoch);
         if is_outdated { Err(NodeError::new(Code::NodeStandbyKey)) } else { Ok(()) }
     }

@@ -59,6 +59,9 @@ pub(crate) struct StandbyReport {
     pub(crate) time_ms: u64,
     /// The epoch of its oldest key for patient records.
     pub(crate) records_epoch: u32,
+    /// The newest rules version that its program knows. Earlier releases did not say.
+    #[serde(default)]
+    pub(crate) rules_version: u32,
 }
 
 impl Repository {

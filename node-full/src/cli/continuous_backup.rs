@@ -17,6 +17,7 @@ use medproof_basics::{
     http_client,
 };
 use medproof_ledger::recovery_key;
+use medproof_pharmacy::queries::status::types::NodeWarning;
 use medproof_recovery::{
     BackupSettings, BackupStatus, REHEARSAL_TASK, RecoveryCode, RecoverySource, Replica, SetupRequest, Staging,
     storage_properties,
@@ -156,19 +157,36 @@ fn verify(context: &CommandContext, kit: Option<&Path>, arguments: &KitArgs) -> 
     fs::create_dir_all(data.path()).map_err(|cause| NodeError::file(data.path(), &cause))?;
     let scratch = TaskTempDir::new(data, REHEARSAL_TASK)?;
     let report = Replica::open(Staging::create(&DataFolder::new(scratch.file("node")), source, &code)?)?.rehearse()?;
-    Ok(recovery_report::of_rehearsal(&context.output, &report))
+    let mut result = recovery_report::of_rehearsal(&context.output, &report);
+    if kit.is_none() {
+        // A backup that the node no longer writes to restores well, but without the node's newer work.
+        let mut warnings = backup_warnings(context)?;
+        warnings.retain(|warning| !warning.code.starts_with("node.standby."));
+        add_warnings(&mut result, &warnings);
+    }
+    Ok(result)
 }
 
 /// Shows the backup's state, with the running node's warnings about it.
 fn status(context: &CommandContext) -> Result<CommandOutput> {
     let status = BackupStatus::read(&context.folder)?;
+    let mut result = CommandOutput::lines(status_lines(context, &status)?, status_view(&status));
+    add_warnings(&mut result, &backup_warnings(context)?);
+    Ok(result)
+}
+
+fn backup_warnings(context: &CommandContext) -> Result<Vec<NodeWarning>> {
     let is_running = RunningNodeInfo::find(&context.folder)?.is_some();
     let mut warnings = if is_running { super::status::warnings(context)? } else { Vec::new() };
     warnings.retain(|warning| warning.check == "backup");
-    let mut lines = status_lines(context, &status)?;
-    lines.extend(warnings.iter().map(|one| format!("{} {}\n  {}", super::status::mark(one), one.detail, one.next)));
-    let exit = u8::from(warnings.iter().any(|warning| warning.is_failure()));
-    Ok(CommandOutput { exit, ..CommandOutput::lines(lines, status_view(&status)) })
+    Ok(warnings)
+}
+
+fn add_warnings(result: &mut CommandOutput, warnings: &[NodeWarning]) {
+    result
+        .lines
+        .extend(warnings.iter().map(|one| format!("{} {}\n  {}", super::status::mark(one), one.detail, one.next)));
+    result.exit |= u8::from(warnings.iter().any(NodeWarning::is_failure));
 }
 
 fn status_lines(context: &CommandContext, status: &BackupStatus) -> Result<Vec<String>> {

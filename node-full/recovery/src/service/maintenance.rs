@@ -15,6 +15,7 @@ use medproof_basics::{
     keyring::to_hex,
 };
 use medproof_ledger::{backup, node::store_key};
+use medproof_rules::RULES_VERSION;
 use std::time::{Duration, Instant};
 
 /// The memory of the maintenance thread.
@@ -115,15 +116,21 @@ impl BackupService {
     }
 
     fn watch_standby(&self, repository: &Repository, epoch: u32) -> Result {
-        let problem = unless_damaged(repository.read_json::<StandbyReport>(STANDBY))?.and_then(|report| {
-            if self.node.clock().now().0.abs_diff(report.time_ms) > STANDBY_TIMEOUT_MS {
-                return Some(Code::NodeStandbyLate);
-            }
-            (report.records_epoch < epoch).then_some(Code::NodeStandbyKey)
-        });
+        let report = unless_damaged(repository.read_json::<StandbyReport>(STANDBY))?;
+        let problem = report.and_then(|report| standby_problem(report, self.node.clock().now().0, epoch));
         self.progress.lock().standby_warning = problem.map(NodeError::new);
         Ok(())
     }
+}
+
+fn standby_problem(report: StandbyReport, now_ms: u64, epoch: u32) -> Option<Code> {
+    if now_ms.abs_diff(report.time_ms) > STANDBY_TIMEOUT_MS {
+        return Some(Code::NodeStandbyLate);
+    }
+    if report.rules_version < RULES_VERSION {
+        return Some(Code::NodeStandbyVersion);
+    }
+    (report.records_epoch < epoch).then_some(Code::NodeStandbyKey)
 }
 
 const INTERVAL: Duration = Duration::from_secs(3);
@@ -131,3 +138,15 @@ const RETRY_DELAY: Duration = Duration::from_secs(60);
 const LIST_INTERVAL: Duration = Duration::from_secs(60);
 const STANDBY_TIMEOUT_MS: u64 = 60_000;
 const HOUR_MS: u64 = 3_600_000;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_standby_of_an_earlier_release_is_a_problem() {
+        let released: StandbyReport = serde_json::from_str(r#"{"time_ms":1,"records_epoch":0}"#).unwrap();
+        assert_eq!(standby_problem(released, 1, 0), Some(Code::NodeStandbyVersion));
+        assert_eq!(standby_problem(StandbyReport { rules_version: RULES_VERSION, ..released }, 1, 0), None);
+    }
+}
