@@ -420,10 +420,18 @@ fn a_misread_batch_of_an_outside_product_still_gets_its_recall_notice() {
 fn a_batch_that_a_hospital_typed_comes_with_the_other_recalled_batches() {
     let mut device = Device::default();
     device.world.record_product(1, State::Active);
-    device.check(&pack_code(1, "GIVEN-OUT"), None);
+    let code = pack_code(1, "GIVEN-OUT");
+    device.check(&code, None);
     device.node = Some(NodeBehaviour::Nosy);
-    let lines = device.recheck().lines;
-    assert!(lines.iter().any(|line| line.starts_with("These batches have a recall notice: LOT-RECALLED")), "{lines:?}");
+    for _ in 0..2 {
+        let answer = device.recheck();
+        assert!(answer.tone == Tone::Warn && answer.lines.concat().contains("LOT-RECALLED"), "{answer:?}");
+    }
+    device.node = Device::default().node;
+    assert!(!device.check(&code, None).lines.concat().contains("LOT-RECALLED"));
+    device.node = Some(NodeBehaviour::Nosy);
+    let answer = device.recheck();
+    assert!(answer.tone > Tone::Warn && answer.lines.concat().contains("LOT-RECALLED"), "{answer:?}");
 }
 
 #[test]

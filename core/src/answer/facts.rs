@@ -39,8 +39,8 @@ stored! {
         was_split: bool,
         /// Whether a hospital has reported a recall of the batch, and no later proof shows that it is not about this item.
         was_reported: bool,
-        /// The product's other recalled batches, if only a batch was proved that a hospital can still correct, or
-        /// if the register does not know the batch.
+        /// The product's other recalled or held batches: those that were known at the last proof of a pack whose batch
+        /// a hospital can still correct, or all if the register does not know the batch.
         other_lots: Vec<String>,
         /// The entries of the safety list, on a chain that keeps one.
         listed: Option<ListedFacts>,

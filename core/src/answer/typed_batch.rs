@@ -1,7 +1,7 @@
 //! The answer for a code without a batch, once the person has typed the printed one.
 
 use super::{
-    Assessment, Catalogue, Decision, Facts, Replies, Timestamp, Tone,
+    Argument, Assessment, Catalogue, Decision, Facts, Replies, Timestamp, Tone,
     assess::render,
     message::{detail, title},
     rules,
@@ -16,7 +16,8 @@ use crate::{
 use alloc::{string::String, vec::Vec};
 use core::mem;
 
-/// Decides like [`assess`](super::assess) for one batch of the scanned product. A batch in the code or the register wins.
+/// Decides like [`assess`](super::assess) for one batch of the scanned product. A batch in the code wins. One in the
+/// register wins too, but with a warning if it is another.
 ///
 /// The result keeps the original facts, because the next box with this barcode may be of another batch. Fails with
 /// `argument.batch` if the text is no batch number.
@@ -32,7 +33,7 @@ pub fn assess_batch(
     let lot = &typed.lot;
     let before = rules::apply(&whole);
     let Some(mut reading) = whole.reading.clone().filter(|_| whole.lot().is_none()) else {
-        return Ok(render(&whole, &before, catalogue));
+        return Ok(render(&whole, &compare_with_register(&whole, &typed, before), catalogue));
     };
     let mut label = ItemLabel::of_lot(lot.as_str());
     label.expiry = reading.expiry_day.map(Day);
@@ -58,6 +59,25 @@ pub fn assess_batch(
         decision.set_next(code);
     }
     Ok(Assessment { facts: facts.encode(), ..render(&situation, &decision, catalogue) })
+}
+
+/// Warns if the code has no batch, and the register has another one than the person has read on the pack.
+fn compare_with_register(situation: &Situation<'_>, typed: &TypedBatch, mut decision: Decision) -> Decision {
+    const CODE: &str = "answer.typed-batch.differs";
+    let may_be = |lot: &str| typed.coverage(&|typed| LotKey::new(lot).coverage(typed)) != Coverage::NotCovered;
+    let is_printed = situation.reading.as_ref().is_some_and(|reading| reading.lot.is_some());
+    let other = situation.facts.ledger_lot().filter(|lot| !is_printed && !may_be(lot));
+    if let Some(registered) = other.filter(|_| decision.tone != Tone::Bad) {
+        let mut warning = Decision::new(Tone::Warn, CODE);
+        warning.add(detail(CODE).with_text("lot", typed.lot.as_str()).with_text("value", registered));
+        let listed: Vec<_> = situation.facts.other_lots.iter().filter(|lot| may_be(lot)).cloned().collect();
+        if !listed.is_empty() {
+            warning.add(title("answer.batches.others").with("lots", Argument::List(listed)));
+        }
+        warning.set_next(CODE);
+        decision.supersede(warning);
+    }
+    decision
 }
 
 /// A typed batch number. People copy its caption, a date or a second number too.

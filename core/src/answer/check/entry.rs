@@ -179,10 +179,10 @@ impl Entry {
                 self.reading.as_ref().and_then(|it| it.product_codes().next()).and_then(listed_names).or(facts.names);
         }
         let is_printed = self.reading.as_ref().is_some_and(|reading| reading.lot.is_some());
-        let may_be_corrected = facts.batch.is_some() && self.has(codes::RECORDED) && !is_printed;
-        let others =
-            client.recalls().iter().filter(|recall| may_be_corrected && self.products().contains(&recall.product));
-        facts.other_lots = others.filter(|it| it.measure() != Measure::Block).filter_map(|it| it.lot.clone()).collect();
+        facts.other_lots.clear();
+        if self.has(codes::RECORDED) && !is_printed {
+            self.add_other_lots(client, &mut facts);
+        }
         if let Some(reading) = self.reading.as_ref().filter(|_| is_printed && facts.ledger_lot().is_none()) {
             facts.other_lots = lists::recalled_lots(client, reading);
         }
@@ -204,6 +204,19 @@ impl Entry {
         report.attempts.clone_from(&header.attempts);
         report.attempts.extend_from_slice(&self.report.attempts);
         report
+    }
+
+    /// Adds the product's other batches to a pack whose batch a hospital has typed, and may have corrected since. One
+    /// that is new since the pack's own proof may be its batch by now, until the pack is proved again.
+    fn add_other_lots(&self, client: &Client, facts: &mut Facts) {
+        for recall in client.recalls().iter().filter(|recall| self.products().contains(&recall.product)) {
+            let Some(lot) = recall.lot.as_ref().filter(|lot| !self.may_be_of(lot)) else { continue };
+            if self.is_current() || self.facts.other_lots.contains(lot) {
+                facts.other_lots.extend((!facts.other_lots.contains(lot)).then(|| lot.clone()));
+            } else if facts.batch.is_some() {
+                facts.recalls.push(recall.clone());
+            }
+        }
     }
 
     fn has(&self, code: &str) -> bool {

@@ -73,7 +73,8 @@ pub(super) fn add_batches(situation: &Situation<'_>, decision: &mut Decision) {
     add_list("answer.batches.expired", &mut expired.iter().filter(|recall| recall.kind.is_some()), decision);
     let is_typed = situation.replies.typed || situation.replies.compared;
     let may_be_mistyped = is_typed && situation.facts.ledger_lot().is_none() && situation.recalls.is_empty();
-    if (decision.tone.is_calm() || may_be_mistyped) && !situation.facts.other_lots.is_empty() {
+    let is_batch_proved = situation.facts.batch.is_none() && situation.facts.ledger_lot().is_some();
+    if ((decision.tone.is_calm() && !is_batch_proved) || may_be_mistyped) && !situation.facts.other_lots.is_empty() {
         decision.add(title("answer.batches.others").with("lots", Argument::List(situation.facts.other_lots.clone())));
     }
 }

@@ -2,6 +2,7 @@
 
 import type { Assessment, Choice, Replies } from "@medproof/verify/answer";
 import { hasExpired } from "@medproof/verify/ui/answer/expiry.js";
+import { isProductAlone } from "@medproof/verify/ui/scan/digits.js";
 import { denialOf } from "@medproof/verify/ui/answer/next_step.js";
 import { announceWarning } from "@medproof/verify/ui/tabs.js";
 import type { App } from "../app.js";
@@ -40,7 +41,14 @@ export async function currentAnswer(
   saveInputs(session);
   const pack = isOutdated || choice ? await store(app, result, before) : before;
   if (isOutdated) announceWarning(answer);
-  return { ...result, pack };
+  return { ...result, answer: await withTypedBatch(app, answer), pack };
+}
+
+/** Applies a batch number that was typed beside a whole code, such as a trace code. It can only make the answer worse. */
+async function withTypedBatch({ session: { typed }, check }: App, answer: Assessment): Promise<Assessment> {
+  if (!typed?.lot.trim() || isProductAlone(typed) || answer.question?.kind === "typing") return answer;
+  const narrowed = await check.assessBatch(answer, typed.lot).catch(() => answer);
+  return narrowed.tone === "bad" || (narrowed.tone === "warn" && answer.tone !== "bad") ? narrowed : answer;
 }
 
 /** Records a reply, and shows the answer that follows from it. */

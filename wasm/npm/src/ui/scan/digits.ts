@@ -42,9 +42,9 @@ export function isShopCode(scan: string): boolean {
 
 /** The code of what was typed into fields of their own, as it would be printed. A whole code in the first field stands for all. */
 export function scanOfFields({ code, serial, lot }: Typed): string {
-  const product = productIn(code);
+  const [product, digits] = [productIn(code), code.normalize("NFKC")];
   // A trace code is printed in groups. No code has a space in it; a hyphen may belong to a serial number.
-  if (product === null) return /^[\d\s-]+$/.test(code) ? code.replace(/[\s-]/g, "") : code.trim();
+  if (product === null) return /^[\d\s-]+$/.test(digits) ? digits.replace(/[\s-]/g, "") : code.trim();
   const parts: [string, string][] = [["01", product.padStart(14, "0")], ["21", serial.trim()], ["10", lot.trim()]];
   return parts.map(([ai, value]) => value && `(${ai})${value.replace(/[()]/g, "\\$&")}`).join("");
 }
