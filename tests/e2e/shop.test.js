@@ -96,6 +96,11 @@ test("a seller that is not proved is told with the reason, and never by another'
   }
 });
 
+test("a closed seal warns of a suspended seller", { timeout: 60_000 }, async () => {
+  const page = await shop(here, "en", { change: (html) => html.replace(/seller="[^"]*"/, 'seller="closed.example" look="seal"') });
+  await expect(page.locator("medproof-verify [part=line]")).toHaveText(/The seller is suspended in the register · /);
+});
+
 test("one wasm file checks the pack and the seller, and without a seller no node is asked about one", { timeout: 60_000 }, async () => {
   const without = await shop(here, "en", { change: (html) => html.replace(/seller="[^"]*"/, "") });
   await title(without);

@@ -196,6 +196,9 @@ test("the console names an invalid attribute and the cause, and the card does no
     assert.deepEqual(answer, ["cannot-tell", "The check cannot start"]);
     assert.doesNotMatch(await page.locator(".card").textContent(), /purpose|nodes|product/);
   }
+  const code = "81234560123456789012";
+  const [, headline] = await answerTo(page, { ...valid, product: code, code });
+  assert.notEqual(headline, "The check cannot start");
 });
 
 test(

@@ -95,7 +95,7 @@ export class MedproofVerify extends HTMLElement {
     this.#show(element("p", { tabindex: "-1" }, text.checking));
     this.#shopNotes = null;
     await this.#guarded(signal, async () => {
-      const setting = await prepare({ code, product, anchor, language, text, nodes: this.getAttribute("nodes"), purpose: this.getAttribute("purpose"),
+      const setting = await prepare({ code, hasCode: Boolean(this.getAttribute("code")), product, anchor, language, text, nodes: this.getAttribute("nodes"), purpose: this.getAttribute("purpose"),
         seller: this.getAttribute("seller"), officialLookup: this.getAttribute("official-lookup") });
       if (signal.aborted) return;
       if (typeof setting === "string") return this.#showFailure(setting);

@@ -29,12 +29,24 @@ export function showBehindSeal(parent: HTMLElement, card: HTMLElement, seal: Pan
     parent.querySelector<HTMLElement>(".line") ??
     element("details", { class: "line" }, element("summary", { part: "line" }), element("div"));
   details.lastElementChild?.replaceWith(card);
-  details.style.setProperty("--tone", seal && `var(--${seal.tone})`);
-  details.firstElementChild?.replaceChildren(
-    seal ? toneShape(seal) : "",
-    element("span", {}, element("b", {}, "MedProof"), " ", seal?.headline ?? card.textContent),
-  );
+  const draw = () => {
+    const shown = seal && withSellerWarning(seal, card);
+    details.style.setProperty("--tone", shown && `var(--${shown.tone})`);
+    details.firstElementChild?.replaceChildren(
+      shown ? toneShape(shown) : "",
+      element("span", {}, element("b", {}, "MedProof"), " ", shown?.headline ?? card.textContent),
+    );
+  };
+  draw();
+  card.addEventListener("seller-warning", draw);
   if (!details.parentNode) parent.replaceChildren(details);
+}
+
+/** Adds the card's warning about the seller, since a buyer may never open the card. */
+function withSellerWarning(seal: PanelContent, card: HTMLElement): PanelContent {
+  const warning = card.querySelector<HTMLElement>("[data-warning]")?.dataset["warning"];
+  if (!warning || seal.tone === "bad") return seal;
+  return { tone: "warn", headline: `${warning} · ${seal.headline}`, lines: [] };
 }
 
 /** Abbreviations of the commonest headlines, by message code. */

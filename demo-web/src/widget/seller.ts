@@ -25,7 +25,11 @@ export function sellerLine(question: SellerQuestion): HTMLElement {
   const other = domainOf(seller) === here ? null : element("p", {}, filled(text.sellerElsewhere, { here, seller }));
   void told(question)
     .catch(() => notProved(text, text.sellerNoAnswer))
-    .then(({ severity: told, words }) => {
+    .then(({ severity: told, words, reason }) => {
+      if (reason && (told === "warn" || told === "bad")) {
+        outcome.dataset["warning"] = reason;
+        outcome.dispatchEvent(new Event("seller-warning", { bubbles: true }));
+      }
       // A name that is proved for another host is no tick on this one.
       const severity = other && told === "ok" ? "warn" : told;
       outcome.style.setProperty("--tone", `var(--${severity})`);
@@ -37,6 +41,8 @@ export function sellerLine(question: SellerQuestion): HTMLElement {
 interface Told {
   severity: string;
   words: string;
+  /** The cause, if the seller is not proved. */
+  reason?: string;
 }
 
 async function told({ text, catalogue, language, anchor, nodes, seller: named }: SellerQuestion): Promise<Told> {
@@ -56,7 +62,7 @@ async function told({ text, catalogue, language, anchor, nodes, seller: named }:
 }
 
 function notProved(text: Words, reason: string, advice = text.sellerList, severity = "cannot-tell"): Told {
-  return { severity, words: filled(text.sellerNotProved, { reason, advice }) };
+  return { severity, reason, words: filled(text.sellerNotProved, { reason, advice }) };
 }
 
 /** Nodes that know nobody, and nodes that said nothing. */

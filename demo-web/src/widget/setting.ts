@@ -10,6 +10,8 @@ import type { Words } from "./words.js";
 export interface Request {
   /** The pack's code, or else the product's. */
   code: string;
+  /** Whether `code` is an attribute of its own. A trace code may then name the product too. */
+  hasCode: boolean;
   product: string | null;
   anchor: string | null;
   nodes: string | null;
@@ -49,7 +51,7 @@ export async function prepare(request: Request): Promise<Setting | SetupFailure>
   const purpose =
     request.purpose === null ? null : PURPOSES.find((name) => name === request.purpose?.trim().toLowerCase());
   const sold = soldAs(verifier, product ?? "");
-  const isProductValid = product === null || (sold !== undefined && (code !== product || sold.level === "product"));
+  const isProductValid = product === null || (sold !== undefined && (request.hasCode || sold.level === "product"));
   if (purpose === undefined) reportInvalid("purpose", request.purpose, `It must be one of ${PURPOSES.join(", ")}.`);
   if (!isProductValid) {
     const cause = hasWrongCheckDigit(verifier, product)
