@@ -183,6 +183,23 @@ test("what could not be checked is no good news", { timeout: 60_000 }, async () 
   await phone.context().close();
 });
 
+test("warnings stay without a connection", { timeout: 60_000 }, async () => {
+  const [pack] = await newLot(node, gtin, "OFFLINE", 1);
+  const patient = await newPatient(node, "Meitner");
+  await asked(node, "/v1/dispensings", { code: pack, patient }, node.demo.tokens.nurse);
+  await recall(node, gtin, "OFFLINE");
+  const phone = await visit(browser, `${node.url}/my/#code=${await invited(node, patient)}`);
+  await phone.locator("#urgent > li.bad").waitFor();
+  await phone.context().setOffline(true);
+  for (const button of [phone.locator("#renew"), phone.getByRole("button", { name: "中文" })]) {
+    const shown = await phone.locator("#urgent").elementHandle();
+    await button.click();
+    await shown.waitForElementState("hidden");
+    await expect(phone.locator("#urgent > li.bad")).toHaveText(/Recalled\./);
+  }
+  await phone.context().close();
+});
+
 test("the list is checked again each time it is shown, and nothing is green meanwhile", { timeout: 120_000 }, async () => {
   const [[first], [second]] = [await newLot(node, gtin, "LOT-C", 1), await newLot(node, gtin, "LOT-D", 1)];
   const patient = await newPatient(node, "Meitner");

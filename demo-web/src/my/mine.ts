@@ -14,6 +14,9 @@ export class Mine {
   /** Packs that could not be checked: they are asked about first. */
   #missed: string[] = [];
   #findings: Findings["records"] = new Map();
+  /** The last records and warnings that arrived. They stay while the hospital does not answer. */
+  #lastRecords: Records | undefined;
+  readonly #warnings = new Map<string, Assessment>();
 
   constructor(node: Calls, patient: string) {
     [this.#node, this.patient] = [node, patient];
@@ -21,19 +24,26 @@ export class Mine {
 
   /** Fetched once in a visit: each time is written down in who had the data. */
   records(): Promise<Records> {
-    this.#records ??= recordsOf((path) => this.#node.get(path), this.patient).then(given).catch((cause: unknown) => {
+    this.#records ??= recordsOf((path) => this.#node.get(path), this.patient).then((all) => (this.#lastRecords = given(all)), (cause: unknown) => {
       this.#records = undefined;
+      if (this.#lastRecords && !isEnd(cause)) return this.#lastRecords;
       throw cause;
     });
     return this.#records;
   }
 
-  /** Asks the register about the packs. The answer is never cached: a recall may have come since. */
+  /** Asks the register about the packs. Only warnings are kept: a recall may have come since any other answer. */
   async packs(assessor: Assessor, codes: string[]): Promise<Map<string, Assessment>> {
     // A node answers about so many in a minute.
     const scans = [...new Set([...this.#missed.filter((code) => codes.includes(code)), ...codes])];
     const packs = await checkCodes(assessor, scans).catch(() => new Map<string, Assessment>());
     this.#missed = [...new Set([...this.#missed, ...scans])].filter((scan) => packs.get(scan)?.source !== "node");
+    for (const scan of scans) {
+      const [answer, earlier] = [packs.get(scan), this.#warnings.get(scan)];
+      if (answer?.source !== "node" && answer?.tone !== "bad" && earlier) packs.set(scan, earlier);
+      else if (answer?.tone === "bad" || answer?.tone === "warn") this.#warnings.set(scan, answer);
+      else this.#warnings.delete(scan);
+    }
     return packs;
   }
 

@@ -23,6 +23,7 @@ export class Page implements App {
   readonly node = new Calls(() => this.#language, () => visit()?.token ?? null);
   readonly #busy = new Busy(() => this.text.busy);
   readonly #places = new Places<About>();
+  readonly #catalogues = new Map<string, Catalogue>();
   #language: string;
   #mine: Mine | undefined;
   /** Why nobody is here. */
@@ -52,7 +53,15 @@ export class Page implements App {
     return this.#mine;
   }
 
-  readonly catalogue = (): Promise<Catalogue> => catalogue(this.#language);
+  /** Loads the sentences once. Without a connection, a warning in the other language is better than none. */
+  readonly catalogue = async (): Promise<Catalogue> => {
+    const language = this.#language;
+    const loaded = this.#catalogues.get(language) ?? (await catalogue(language).catch((cause: unknown) => {
+      if (this.#catalogues.size === 0) throw cause;
+    }));
+    if (loaded) this.#catalogues.set(language, loaded);
+    return loaded ?? ([...this.#catalogues.values()][0] as Catalogue);
+  };
 
   async begin(): Promise<void> {
     forgetOldVisit();

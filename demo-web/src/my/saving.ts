@@ -23,9 +23,13 @@ export async function candidates({ all }: Judgement): Promise<Candidate[]> {
     const { item, scan, replies, reasons } = judged.answer;
     if (!item || found.has(item.id)) continue;
     const known = findStored(parser, stored, item.id, scan);
+    // The first half of a record's ID is the patient's, which must not be stored.
+    const records = all
+      .filter(({ answer }) => answer.item?.id === item.id)
+      .flatMap(({ entry }) => entry.id?.slice(-32) ?? []);
     found.set(item.id, {
       entry: judged.entry,
-      pack: withRecord(known ?? { ...newPack(item, scan), ...checkedFields(judged.answer, null) }, judged),
+      pack: withRecord(known ?? { ...newPack(item, scan), ...checkedFields(judged.answer, null) }, judged, records),
       isAdded: known?.isKept === true && repliesOf(known).hospital?.dispensedDate === replies.hospital?.dispensedDate,
       isExpired: reasons.includes("expiry.expired"),
     });
@@ -41,11 +45,20 @@ export async function save(chosen: Candidate[]): Promise<void> {
   if ("storage" in navigator && "persist" in navigator.storage) navigator.storage.persist().catch(() => false);
 }
 
-/** Passes the hospital's current notices on to the medicines that were added earlier. Only this page can ask for them. */
+/** Passes the hospital's current notices and corrections on to the medicines that were added earlier. Only this page can ask for them. */
 export async function updateSaved(judgement: Judgement): Promise<void> {
   const packs = new Packs();
-  for (const { pack, isAdded } of await candidates(judgement)) {
-    if (isAdded)
+  const [current, kept] = await Promise.all([candidates(judgement), packs.kept()]);
+  for (const { pack, isAdded } of current) {
+    const earlier = kept.find(
+      ({ id, hospital }) =>
+        id !== pack.id && hospital?.records?.some((record) => pack.hospital?.records?.includes(record)),
+    );
+    if (earlier) {
+      // The hospital has corrected the record. Another one may still name the earlier batch.
+      await packs.change(pack, { ...pack, ...(!pack.label && earlier.label && { label: earlier.label }) });
+      if (current.every((other) => other.pack.id !== earlier.id)) await packs.remove(earlier.id);
+    } else if (isAdded)
       await packs.update(pack.id, (stored) => ({
         ...(pack.hospital && { hospital: pack.hospital }),
         replies: { ...repliesOf(stored), hospital: pack.replies?.hospital ?? null },
@@ -62,7 +75,7 @@ function findStored(parser: Verifier, stored: Pack[], id: string, scan: string):
 }
 
 /** Adds the hospital's record. A scanned pack keeps its own code and facts: they may show a mismatch that the record cannot. */
-function withRecord(pack: Pack, { entry, answer }: Judged): Pack {
+function withRecord(pack: Pack, { entry, answer }: Judged, records: string[]): Pack {
   const before = repliesOf(pack);
   const record = answer.replies.hospital;
   const earlier = record?.unreachable ? before.hospital : null;
@@ -79,5 +92,10 @@ function withRecord(pack: Pack, { entry, answer }: Judged): Pack {
     hospital,
     denied: before.denied === true && answer.tone !== "ok",
   };
-  return { ...pack, isKept: true, hospital: { name: whatIn(entry), isNoticeProved: provesNotice(answer) }, replies };
+  return {
+    ...pack,
+    isKept: true,
+    hospital: { name: whatIn(entry), isNoticeProved: provesNotice(answer), records },
+    replies,
+  };
 }

@@ -34,6 +34,8 @@ export interface Pack extends LeafletState, ReleasedFields {
     name: string;
     /** Whether the register showed the hospital's recall notice on this pack when `/my/` was last opened. */
     isNoticeProved?: boolean;
+    /** The ends of its records' IDs, by which it follows a correction of the batch or the pack. */
+    records?: string[];
     day?: number | null;
     isSplit?: boolean;
   };

@@ -1,22 +1,13 @@
 import type { AnchorInfo } from "@medproof/verify";
+import { once } from "../once.js";
 import { answered } from "../pinned.js";
 import { verifier } from "../verifier.js";
 
-/** What is trusted: it comes with the page. */
-export async function anchor(): Promise<Uint8Array> {
-  return new Uint8Array(await (await answered("/anchor.mpanchor")).arrayBuffer());
-}
+/** What is trusted: it comes with the page, and is kept for a time without a connection. */
+export const anchor = once(async () => new Uint8Array(await (await answered("/anchor.mpanchor")).arrayBuffer()));
 
 /** What the trust file says: read once, for every screen tells it. */
-export function trusted(): Promise<AnchorInfo> {
-  known ??= read().catch((cause: unknown) => {
-    known = undefined;
-    throw cause;
-  });
-  return known;
-}
-
-let known: Promise<AnchorInfo> | undefined;
+export const trusted = once(read);
 
 async function read(): Promise<AnchorInfo> {
   const [ready, bytes] = await Promise.all([verifier(), anchor()]);

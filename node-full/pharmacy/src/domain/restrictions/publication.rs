@@ -131,14 +131,17 @@ pub(crate) fn covered(
     Ok(covered)
 }
 
-/// Returns the state of a hospital's letter in the safety list. Without one, only batches on the ledger can be published.
+/// Returns the state of a member's letter in the safety list. Without one, only batches on the ledger can be published.
 pub(crate) fn of_notice(node: &Node, member: MemberId, letter: &RecallLetter) -> Result<Publication> {
-    if letter.status == LetterStatus::Lifted || letter.kind != LetterKind::Notice {
+    if letter.status == LetterStatus::Lifted {
         return Ok(Publication::Unpublished);
     }
     if let Some(states) = lines::publication(node, member, letter)? {
         let first = [Publication::Unpublished, Publication::Published].into_iter().find(|it| states.contains(it));
         return Ok(first.or(states.first().copied()).unwrap_or_default());
+    }
+    if letter.kind != LetterKind::Notice {
+        return Ok(Publication::Unpublished);
     }
     let view = node.view();
     let index = LedgerIndex::new(&view);
