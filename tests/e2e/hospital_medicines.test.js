@@ -171,7 +171,7 @@ test("a record of another day confirms nothing, unless the pack was dispensed in
 });
 
 /** Registers and dispenses a pack of a product whose serials can be guessed, so that it has no buckets. */
-async function nationalPack(product, serial, code) {
+async function nationalPack(product, serial, code, lot = "NATIONAL") {
   const info = {
     name_zh: "阿莫西林",
     name_en: "Amoxicillin",
@@ -181,21 +181,60 @@ async function nationalPack(product, serial, code) {
     pack_size: "24",
   };
   await asked(node, "/v1/medicines", { product, ...info });
-  await asked(node, "/v1/lots", { product, lot: "NATIONAL", expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
-  await asked(node, "/v1/packs/register", { product, lot: "NATIONAL", serials: [serial] });
+  await asked(node, "/v1/lots", { product, lot, expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
+  await asked(node, "/v1/packs/register", { product, lot, serials: [serial] });
   const patient = await newPatient(node, "Tu");
   await dispense(code, patient);
   return patient;
 }
 
 test("a Chinese trace code is named and checked again, although it has no bucket", OPTIONS, async (context) => {
-  const patient = await nationalPack("3:8123456", "0123456789012", "81234560123456789012");
+  const patient = await nationalPack("3:8123456", "81234560123456789012", "81234560123456789012");
   const page = await open(context);
   await addAll(page, patient);
   await expect(tile(page, "ok")).toHaveText(/Amoxicillin/, { useInnerText: true });
   await recall(node, "3:8123456", "NATIONAL");
   await reopen(page);
   await expect(tile(page, "bad")).toHaveText(/Recalled/, { useInnerText: true });
+});
+
+test("a batch that is typed beside a trace code is compared with the register's", OPTIONS, async (context) => {
+  await nationalPack("3:8123457", "0123456789012", "81234570123456789012", "FF600");
+  const page = await open(context);
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill("８１２３４５７０１２３４５６７８９０１２");
+  await page.locator("#lot").fill("QX915");
+  await page.locator('button[type="submit"]').click();
+  await expect(page.locator("#answer .verdict.warn")).toHaveText(/You typed QX915.*FF600/);
+});
+
+test("a saved medicine follows the correction of its batch", OPTIONS, async (context) => {
+  const product = await newMedicine(node, { digits: "0950400005088" });
+  for (const lot of ["WRONG", "RIGHT"])
+    await asked(node, "/v1/lots", { product, lot, expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
+  await asked(
+    node,
+    "/v1/stock/receive",
+    { lines: ["WRONG", "RIGHT"].map((lot) => ({ product, lot, quantity: 2 })) },
+    node.demo.tokens.pharmacist,
+  );
+  const patient = await newPatient(node, "Franklin");
+  const { id } = await asked(node, "/v1/dispensings", { product, lot: "WRONG", patient }, node.demo.tokens.nurse);
+  const page = await open(context);
+  await addAll(page, patient);
+  await storedRecords(page, { label: "Mum" });
+  await asked(
+    node,
+    "/v1/dispensings/correct",
+    { dispensing: id, lot: "RIGHT", reason: "Misread" },
+    node.demo.tokens.pharmacist,
+  );
+  await recall(node, product, "RIGHT");
+  await page.goto(`${node.url}/my/#code=${await invited(node, patient)}`);
+  await screen(page, "medicines");
+  await page.goto(node.url);
+  await expect(tile(page, "bad")).toHaveText(/^Mum: [^]+Recalled/, { useInnerText: true });
+  assert.equal((await storedRecords(page)).length, 1);
 });
 
 test("a German pack is the same pack by its PPN and by its GTIN", OPTIONS, async (context) => {

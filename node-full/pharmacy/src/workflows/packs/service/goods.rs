@@ -6,13 +6,17 @@ use crate::{
     workflows::packs::types::goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
 };
 use medproof_basics::code::Code;
-use medproof_core::identity::Serial;
+use medproof_core::identity::{ProductCode, ProductCodeScheme, Serial};
 use medproof_ledger::{
     index::{LedgerIndex, NO_ISSUER},
     proofs::check_scan_count,
 };
 use medproof_platform::{
-    api::{names, names::parameter, problem::Problem},
+    api::{
+        invalid,
+        names::{self, parameter},
+        problem::Problem,
+    },
     submit::{
         Submitter,
         call::{MemberRequest, recorded},
@@ -52,17 +56,27 @@ pub async fn register_packs(
 ) -> Result<LedgerReceipt, Problem> {
     let PackRegistration { product, lot, quantity, serials } = request;
     check_scan_count(serials.len())?;
+    let product = names::product(&product)?;
+    let serials = serials.iter().map(|text| serial_in(&product, text)).collect::<Result<Vec<_>, _>>()?;
     let mut seen = HashSet::new();
-    if let Some(twice) = serials.iter().find(|serial| !seen.insert(*serial) && Serial::new(serial).is_ok()) {
+    if let Some(twice) = serials.iter().find(|serial| !seen.insert(**serial) && Serial::new(serial).is_ok()) {
         return Err(Problem::new(Rule::EventBody).because("invalid.duplicate-serial").with("value", twice));
     }
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
     let serials = serials.map_err(|_| parameter("serials"))?;
-    let product = names::product(&product)?;
     let quantity =
         quantity.map_or_else(|| units_of_product(&LedgerIndex::new(&submitter.node.view()), &product), Ok)?;
     let packs = PackRegister { product, lot: names::issued_lot(&lot)?, quantity, serials };
     submit_once(submitter, call, || Ok(Act::PackRegister(packs))).await
+}
+
+/// Returns the serial in a whole trace code, or else the text. No scan would find a pack with the whole code as its serial.
+fn serial_in<'a>(product: &ProductCode, text: &'a str) -> Result<&'a str, Problem> {
+    if product.scheme() != ProductCodeScheme::China || text.len() != 20 || !text.bytes().all(|it| it.is_ascii_digit()) {
+        return Ok(text);
+    }
+    let other = || invalid::value("serials", text, "invalid.other-trace-code").with("expected", product.code());
+    text.strip_prefix(product.code()).ok_or_else(other)
 }
 
 /// Registers additional codes for packs.
