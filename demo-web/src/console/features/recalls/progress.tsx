@@ -172,12 +172,6 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
               render: ({ member }) => <Link to={paths.member(member)}>{nameOf(member)}</Link>,
             },
             { title: t("response"), render: ({ holder }) => <Response holder={holder} /> },
-            ...STAGES.map((stage) => ({
-              title: t(stage),
-              align: "right" as const,
-              value: ({ counts }: Summary) => counts[stage],
-              render: ({ counts, silent }: Summary) => (silent && !counts[stage] ? "?" : formatNumber(counts[stage])),
-            })),
             {
               title: t("collected"),
               align: "right",
@@ -188,6 +182,12 @@ function AllHolders({ holders }: { holders: Schema<"HolderProgress">[] }): React
               align: "right",
               render: (row) => <ReachedPatients summary={row} />,
             },
+            ...STAGES.map((stage) => ({
+              title: t(stage),
+              align: "right" as const,
+              value: ({ counts }: Summary) => counts[stage],
+              render: ({ counts, silent }: Summary) => (silent && !counts[stage] ? "?" : formatNumber(counts[stage])),
+            })),
           ]}
         />
       </Card>
