@@ -39,7 +39,7 @@ fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     let (output, mut rows) = (&context.output, Vec::new());
     let closed = progress.closed_ms.map(|time| output.phrase("note.recall-closed", &[("time", &local_time_ms(time))]));
     let mut notes = Vec::from_iter(closed);
-    notes.extend(progress.outside().map(|count| output.phrase("invalid.recall-outside", &[("count", &count)])));
+    notes.extend(progress.outside().map(|count| output.phrase("invalid.recall-outside", &[("outside", &count)])));
     for holder in progress.holders {
         let name = labels.member(holder.member);
         notes

@@ -422,3 +422,26 @@ async fn without_a_list_a_notice_is_published_only_if_the_ledger_has_all_its_bat
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_more_severe_order_raises_the_class_of_a_notice_about_its_batch() {
+    let node = region().await;
+    let _task = tokio::spawn(Arc::clone(&node.app.services).run_recall_notices());
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 2, "1").await;
+    let patient = staff.patient().await;
+    staff.post("/v1/dispensings", json!({ "patient": patient, "product": gtin(1), "lot": "A1" })).await;
+    let mut paths = Vec::new();
+    for lot in ["A1", "Z9"] {
+        let letter = json!({ "issuer": lot, "severity": 3, "lines": [{ "products": [gtin(1)], "text": lot }] });
+        paths.push(format!("{LETTERS}/{}", staff.post(LETTERS, letter).await["id"].as_str().unwrap()));
+    }
+    staff.reach(&patient, &json!(format!("recall {} A1", gtin(1)))).await;
+    let recipients = paths[0].replace("letters/", "recipients?letter=");
+    assert_eq!(staff.get(&recipients).await["totals"]["reached"], 1);
+    as_regulator(&node, "/v1/recalls", json!({ "product": gtin(1), "lot": "A1", "measure": "recall", "severity": 1 }))
+        .await;
+    eventually(async || staff.get(&paths[0]).await["letter"]["severity"] == 1).await;
+    assert_eq!(staff.get(&recipients).await["totals"]["reached"], 0);
+    assert_eq!(staff.get(&paths[1]).await["letter"]["severity"], 3);
+}

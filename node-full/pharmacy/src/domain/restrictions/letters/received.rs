@@ -7,7 +7,7 @@ use super::{
     types::{LetterChangeKind, LetterKind, LetterLine, LetterStatus, LineRule, NewLetterLine, RecallLetter},
 };
 use crate::domain::{
-    medicines::service::changes,
+    medicines::service::{changes, links},
     restrictions::{
         enforcement::{self, NoticeRelease},
         matching::Matcher,
@@ -49,8 +49,10 @@ pub(crate) fn update(
                 .iter()
                 .filter(|it| !it.key.is_report() && it.key.measure <= SafetyMeasure::Withdrawal)
                 .collect();
-            Reception { node, has_had, finder: MedicineFinder::new(LedgerIndex::new(&view), member), product, orders }
-                .update()?;
+            let finder = MedicineFinder::new(LedgerIndex::new(&view), member);
+            let reception = Reception { node, has_had, finder, product, orders };
+            reception.update()?;
+            reception.raise_notices()?;
         }
     }
     Ok(())
@@ -108,6 +110,33 @@ impl Reception<'_> {
             changes::note(tx, *member, product).map(|()| Some(letter))
         })?;
         Ok(changed.map_or(Ok(()), |letter| enforcement::find_unidentified(node, *member, &letter))?)
+    }
+
+    /// Gives the member's own notices the class of a more severe order for their goods, so that staff call again.
+    fn raise_notices(&self) -> Result<(), Problem> {
+        let Self { node, finder: MedicineFinder { index, member, .. }, product, .. } = self;
+        let mut lines = Vec::new();
+        for code in links::products(index, *member, product)? {
+            lines.extend(store::lines_with(index.view(), *member, product_text(&code))?);
+        }
+        for order in self.orders.iter().filter(|it| it.status == SafetyStatus::Active && it.severity != 0) {
+            let ordered = LineRule::from(&order.key.scope);
+            for entry in lines.iter().filter(|it| it.kind == LetterKind::Notice && it.line.overlaps(&ordered)) {
+                let is_lower = |letter: &RecallLetter| {
+                    letter.status != LetterStatus::Lifted && !(1..=order.severity).contains(&letter.severity)
+                };
+                if is_lower(&store::require(&node.view(), *member, &entry.letter)?) {
+                    super::update(node, *member, &entry.letter, |_, letter| {
+                        if is_lower(letter) {
+                            letter.severity = order.severity;
+                            letter.log(node, "", LetterChangeKind::Raised, order.severity.to_string());
+                        }
+                        Ok(())
+                    })?;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Selects the orders in force that the letter has, or that nothing else on this node shows.

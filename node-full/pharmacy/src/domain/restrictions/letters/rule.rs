@@ -16,6 +16,14 @@ impl LetterLine {
         self.rules.iter().map(LineRule::scope).collect()
     }
 
+    /// Returns false if the line and `other` plainly mean different batches.
+    pub(crate) fn overlaps(&self, other: &LineRule) -> bool {
+        self.rules.iter().any(|own| match (own, other) {
+            (LineRule::Batch { lot }, rule) | (rule, LineRule::Batch { lot }) => may_cover(&[rule.scope()], lot),
+            _ => true,
+        })
+    }
+
     /// Lists the batches that the line names one by one.
     pub(crate) fn batches(&self) -> impl Iterator<Item = Lot> {
         self.rules.iter().filter_map(|rule| if let LineRule::Batch { lot } = rule { Lot::new(lot).ok() } else { None })
