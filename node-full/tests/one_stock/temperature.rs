@@ -361,3 +361,32 @@ async fn the_report_has_the_units_that_patients_got_from_an_opened_pack() {
     assert_eq!(findings(&result), ["L1 on-hand 4 exceeded", "L1 dispensed 5 exceeded", "L1 dispensed 1 within"]);
     assert_eq!(pharmacy.patients(&result).await.len(), 2);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn spoiled_stock_that_patients_bring_back_is_held_for_its_temperature() {
+    let pharmacy = Pharmacy::new().await;
+    let staff = pharmacy.staff();
+    let codes = [pack_code(&gtin(1), "L1", "WHOLE"), pack_code(&gtin(1), "L1", "PART"), batch_code(&gtin(2), "L2")];
+    staff
+        .receive(json!([
+            line(&codes[0], "Fridge", 8, 60),
+            line(&codes[1], "Fridge", 8, 60),
+            counted(line(&codes[2], "Fridge", 8, 30), 2)
+        ]))
+        .await;
+    let mut returns = Vec::new();
+    for (hour, code, count) in [(2, &codes[2], 1), (7, &codes[0], 10), (7, &codes[1], 3), (8, &codes[2], 2)] {
+        let patient = pharmacy.at(hour).patient().await;
+        let request = json!({ "patient": patient, "code": code, "location": "Fridge", "quantity": units(count) });
+        let id = staff.post("/v1/dispensings", request).await["id"].take();
+        returns.push(json!({ "dispensing": id, "code": if *code == codes[2] { "" } else { code }, "location": "ICU" }));
+    }
+    pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    let mut reasons = Vec::new();
+    for (hour, request) in (10..).zip(returns) {
+        pharmacy.at(hour).post("/v1/dispensings/return", request).await;
+        let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+        reasons.push(holds.as_array().unwrap().iter().max_by_key(|it| it["id"].as_str()).unwrap()["reason"].clone());
+    }
+    assert_eq!(reasons, ["patient-return", "temperature", "temperature", "temperature"]);
+}

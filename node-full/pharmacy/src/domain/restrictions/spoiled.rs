@@ -38,12 +38,18 @@ pub(crate) fn mark_pack(tx: &Transaction<'_>, index: &LedgerIndex<'_>, member: M
 
 /// Returns true if a marked pack is back, and the ledger shows no hold for it.
 pub(crate) fn needs_quarantine(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
+    if !has_pack(index, member, pack)? {
+        return Ok(false);
+    }
+    let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(false) };
+    Ok(matches!(leaf.state.known(), Some(State::Active | State::PartlyDispensed)))
+}
+
+/// Returns true if a pack is marked, and has not been released since.
+pub(crate) fn has_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
     let Some(since) = PACKS.get(index.view(), &(member, pack.clone()))? else { return Ok(false) };
-    let path = index.paths().pack(pack);
-    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(false) };
-    let is_released =
-        index.custody(&path)?.iter().any(|(at, step)| at.0 >= since && step.entry().kind == number::RELEASE);
-    Ok(!is_released && matches!(leaf.state.known(), Some(State::Active | State::PartlyDispensed)))
+    let steps = index.custody(&index.paths().pack(pack))?;
+    Ok(!steps.iter().any(|(at, step)| at.0 >= since && step.entry().kind == number::RELEASE))
 }
 
 /// The end and the start of each marked period.

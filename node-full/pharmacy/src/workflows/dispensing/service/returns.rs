@@ -122,7 +122,7 @@ fn append(
     }
     let batch = journal.batch_of_pack(pack, dispensing.full, site)?;
     let units = counted_units(amount, dispensing.full, whole_size(journal, (&batch, site), dispensing)?);
-    journal.append_patient_return((&batch, site), (id, Some(pack)), units, late)?;
+    journal.append_patient_return((&batch, site), (id, Some(pack), dispensing.head.time.0), units, late)?;
     journal.reopen_mixes(&batch, site, dispensing.head.time.0)?;
     set_loose(journal, key, earlier + amount)
 }

@@ -116,11 +116,11 @@ fn mark_departed(node: &Node, tx: &Transaction<'_>, plan: &Plan) -> error::Resul
             Stock::Item(CanonicalItem::Pack(pack)) if !one.needs_hold => {
                 spoiled::mark_pack(tx, &LedgerIndex::new(&view), member, pack)?
             }
-            Stock::Departed(time_ms) => spoiled::mark_units(tx, batch, *time_ms..=*time_ms)?,
+            Stock::Departed(time_ms) | Stock::Portion(time_ms) => spoiled::mark_units(tx, batch, *time_ms..=*time_ms)?,
             Stock::Counted(_) if plan.site.is_none() => {
                 spoiled::mark_units(tx, batch, since_ms..=node.clock().now().0)?
             }
-            Stock::Item(_) | Stock::Counted(_) | Stock::Portion => {}
+            Stock::Item(_) | Stock::Counted(_) => {}
         }
     }
     Ok(())
@@ -141,7 +141,7 @@ fn update_batch(node: &Node, journal: &JournalWriter<'_>, plan: &mut Plan, batch
         })
         .collect();
     let stock = match plan.site {
-        _ if of_batch.iter().all(|one| matches!(one.monitored.stock, Stock::Item(_) | Stock::Portion)) => Vec::new(),
+        _ if of_batch.iter().all(|one| matches!(one.monitored.stock, Stock::Item(_) | Stock::Portion(_))) => Vec::new(),
         Some(site) => BatchHistory::read(*tx, index, (booking.member, batch), site, &plan.assessor.file.extent())?
             .on_hand(node, *tx, index)?,
         None => counted::on_hand(node, *tx, index, (booking.member, batch), |_| Periods::always())?,

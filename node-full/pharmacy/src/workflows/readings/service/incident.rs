@@ -110,7 +110,7 @@ fn exposed_batches(index: &LedgerIndex<'_>, plan: &Plan, scans: &[String]) -> Re
         match &one.monitored.stock {
             Stock::Item(CanonicalItem::Pack(pack)) => batch.packs.extend([(pack.serial.as_str().to_owned(), since_ms)]),
             Stock::Departed(time_ms) => batch.dispensings.extend([*time_ms]),
-            Stock::Item(_) | Stock::Counted(_) | Stock::Portion => {}
+            Stock::Item(_) | Stock::Counted(_) | Stock::Portion(_) => {}
         }
     }
     Ok(batches.into_values().collect())

@@ -36,8 +36,8 @@ pub(super) enum Stock {
     Counted(SiteId),
     /// Counted units that left at this time, in Unix ms.
     Departed(u64),
-    /// Units that a patient got from a pack before the last of it left. They are only reported.
-    Portion,
+    /// Units that a patient got from a pack before the last of it left, at this time.
+    Portion(u64),
 }
 
 #[derive(Clone)]
@@ -90,7 +90,7 @@ impl Monitored {
         let mut given = HistoryReader::new(&book.index()).read(pack)?.dispensings;
         given.retain(|it| it.head.member == member && it.head.kind == number::DISPENSE_PARTLY);
         let portion = |it: &DispensingEvent| Self {
-            stock: Stock::Portion,
+            stock: Stock::Portion(it.head.time.0),
             goods: Some(Goods { units: it.outstanding().into(), ..goods.clone() }),
             fate: StockFate::Dispensed,
             ward: None,

@@ -13,11 +13,14 @@ use crate::domain::{
     pack_history::has_loose_returns,
     restrictions::{
         mixed::MixSource,
+        spoiled,
         stock_holds::{StoredHold, box_name},
         types::HoldReason,
     },
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
-    stock::late::LateEntry,
+    stock::{
+        counted::types::{EntryDetails, EntryKind, JournalEntry},
+        late::LateEntry,
+    },
 };
 use medproof_basics::db::Table;
 use medproof_core::{
@@ -29,16 +32,21 @@ use medproof_rules::body::SiteId;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl JournalWriter<'_> {
-    /// Books units back from the dispensing `id`, and puts them on hold.
+    /// Books units back from the dispensing `id` at `given_ms`, and puts them on hold. If a temperature log has shown them
+    /// to be spoiled, that is the hold's reason, so that only quality assurance can release them.
     pub(crate) fn append_patient_return(
         &mut self,
         (batch, site): (&Batch, SiteId),
-        (id, pack): (&Digest, Option<&PackId>),
+        (id, pack, given_ms): (&Digest, Option<&PackId>, u64),
         units: u64,
         late: Option<&LateEntry>,
     ) -> Result<(), Problem> {
         self.append_as_of(late, EntryKind::PatientReturn, (batch, site), signed(units), details(id))?;
-        self.hold_returned((batch, site), (pack, HoldReason::PatientReturn), units)
+        let member = self.booking.member;
+        let is_spoiled = spoiled::has_units(self.tx, &batch.key(member), given_ms)?
+            || pack.map_or(Ok(false), |pack| spoiled::has_pack(&self.index, member, pack))?;
+        let reason = if is_spoiled { HoldReason::Temperature } else { HoldReason::PatientReturn };
+        self.hold_returned((batch, site), (pack, reason), units)
     }
 
     fn hold_returned(
@@ -240,7 +248,8 @@ impl JournalWriter<'_> {
 
 /// Returns true for the hold of one of `returns`, also after a write-off of its units has been reversed.
 fn is_of_return(hold: &StoredHold, returns: &BTreeMap<u64, u64>) -> bool {
-    matches!(hold.reason, HoldReason::PatientReturn | HoldReason::Inspection) && returns.contains_key(&hold.time_ms)
+    matches!(hold.reason, HoldReason::PatientReturn | HoldReason::Inspection | HoldReason::Temperature)
+        && returns.contains_key(&hold.time_ms)
 }
 
 /// The base units that an entry has taken from a return, by the return's time and the entry's number.

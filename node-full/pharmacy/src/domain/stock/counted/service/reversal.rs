@@ -37,8 +37,9 @@ pub(crate) fn reverse(
         let (units, invented) = dispensing.take_back(reversal, contents)?;
         let pack = super::returned_boxes::scanned_box(writer.tx, booking.member, id)?;
         if matches!(reversal, Reversal::OnHold(_)) {
-            writer.append_patient_return((&batch, site), (id, pack.as_ref()), units, late)?;
-            writer.reopen_mixes(&batch, site, Moment::time_of(writer.tx, booking.member, &entry)?)?;
+            let given_ms = Moment::time_of(writer.tx, booking.member, &entry)?;
+            writer.append_patient_return((&batch, site), (id, pack.as_ref(), given_ms), units, late)?;
+            writer.reopen_mixes(&batch, site, given_ms)?;
         } else {
             let restocked = Restocked { batch: &batch, site, original: &entry, units, invented };
             restocked.book(writer, (kind, false), details(id))?;
