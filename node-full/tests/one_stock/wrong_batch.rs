@@ -239,3 +239,30 @@ async fn a_patient_who_got_returned_tablets_follows_their_box() {
         assert_eq!([staff.balanced_units(&product).await, staff.units(&product, "usable").await], [2, 0]);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_cannot_leave_its_held_batch_is_reached_by_a_recall_of_the_right_one() {
+    let node = region().await;
+    let (staff, (product, code)) = (Staff::of(&node, HOSPITAL), super::trace_code(1, 1));
+    let line = json!({ "code": product, "lot": "T2", "expiry": medproof_tests::calendar::expiry_date(), "quantity": 5, "medicine": super::tablets("Examplol") });
+    let receipt = staff.receive(json!([line])).await;
+    let give = async || {
+        let request =
+            json!({ "patient": staff.patient().await, "code": code, "lot": "T2", "quantity": super::units(2) });
+        staff.send("/v1/dispensings", &request).await.status.is_success()
+    };
+    assert!(give().await);
+    staff
+        .post("/v1/stock/holds", json!({ "reason": "documents", "lines": [{ "product": product, "lot": "T2" }] }))
+        .await;
+    staff.amend(&receipt, json!({ "lot": "T8" })).await;
+    for hold in staff.get("/v1/stock/quarantine").await["holds"].as_array().unwrap() {
+        staff
+            .post(&format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap()), json!({ "reason": "Found" }))
+            .await;
+    }
+    assert!(give().await);
+    staff.notice(&product, "T8").await;
+    assert!(!give().await);
+    assert_eq!(staff.affected(&product, "T8").await.iter().sum::<u64>(), 2);
+}

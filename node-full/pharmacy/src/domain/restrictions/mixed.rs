@@ -100,6 +100,33 @@ pub(crate) fn add_box(tx: &Transaction<'_>, member: MemberId, pack: &PackId, lot
     BOXES.set(tx, &key, has_typed_batch(&pack.product).then_some(&()))
 }
 
+/// Notes that a box keeps the number `wrong` on the ledger, although it is of the batch `right`.
+pub(crate) fn add_misnamed_box(
+    tx: &Transaction<'_>,
+    member: MemberId,
+    pack: &PackId,
+    [wrong, right]: [&Lot; 2],
+) -> Result {
+    // A mix that has ended names the batch without casting doubt on any counted stock.
+    let mix = (member, pack.product.clone(), wrong.clone(), (right.clone(), MixSource::Returned));
+    if !MIXES.contains(tx, &mix)? {
+        MIXES.insert(tx, &mix, &0)?;
+    }
+    add_box(tx, member, pack, right)
+}
+
+/// Lists the other batches that a box may be of.
+pub(crate) fn lots_of_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Vec<Lot>> {
+    let mut found = Vec::new();
+    for lot in hidden_lots(index, member, &pack.product)? {
+        let is_possible = BOXES.contains(index.view(), &((member, pack.product.clone(), lot.clone()), pack.clone()))?;
+        if is_possible && !index.lot_of(pack)?.is_some_and(|own| own.lot.is_same(&lot)) {
+            found.push(lot);
+        }
+    }
+    Ok(found)
+}
+
 /// Notes that somebody has read the batch `printed` on a box.
 pub(crate) fn settle_box(
     tx: &Transaction<'_>,

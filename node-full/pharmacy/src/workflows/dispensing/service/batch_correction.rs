@@ -293,8 +293,10 @@ impl Job for BatchCorrection<'_> {
                 let booking = Booking { member: *member, staff: &intent.subject, request: *id };
                 let lot = names::lot(&intent.lot)?;
                 writer::append_once(tx, self.submitter.node, booking, EntryKind::Receipt, |journal| {
-                    if !journal.index.lot_of(pack)?.is_some_and(|it| it.lot.is_same(&lot)) {
-                        return Ok(());
+                    let Some(current) = journal.index.lot_of(pack)? else { return Ok(()) };
+                    if !current.lot.is_same(&lot) {
+                        // Its batch is blocked, so it keeps that number. A recall of the right one must still reach it.
+                        return Ok(mixed::add_misnamed_box(tx, *member, pack, [&current.lot, &lot])?);
                     }
                     if !intent.follows_receipt {
                         mixed::settle_box(tx, &journal.index, (*member, pack), &lot)?;

@@ -8,7 +8,7 @@ use super::{lost, record::Given};
 use crate::domain::{
     medicines::service::own,
     pack_history::{DispensingEvent, HistoryReader},
-    restrictions::handed_over,
+    restrictions::{handed_over, mixed},
     stock::{
         counted::service::{Booking, returned_boxes, surplus},
         late,
@@ -184,6 +184,9 @@ pub(super) fn update_record(
     let caller = actor_of(node, member, &dispensing.id)?.caller(member);
     let build = |patient| build_record(index, pack, dispensing, patient);
     let record = records.record_dispensing(AccessContext { caller: &caller, now }, &key, build)?;
+    for lot in mixed::lots_of_box(index, member, pack)?.iter().filter(|_| record.is_some()) {
+        records.add_possible_batch(AccessContext { caller: &caller, now }, &key, lot.as_str())?;
+    }
     if let Some(request) = &dispensing.returned_by {
         let actor = actor_of(node, member, request)?;
         let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
@@ -206,7 +209,8 @@ pub(super) async fn update_record_async(
     pack: &PackId,
     dispensing: &DispensingEvent,
 ) -> Result<Option<ResourceId>> {
-    if dispensing.returned_by.is_some() {
+    let is_doubtful = !mixed::lots_of_box(&LedgerIndex::new(&node.view()), dispensing.head.member, pack)?.is_empty();
+    if dispensing.returned_by.is_some() || is_doubtful {
         return update_record(node, records, &LedgerIndex::new(&node.view()), pack, dispensing);
     }
     let caller = actor_of(node, dispensing.head.member, &dispensing.id)?.caller(dispensing.head.member);
