@@ -165,3 +165,27 @@ async fn a_faulty_pack_is_not_usable_at_its_next_receiver() {
     }
     assert_eq!([on_hand_and_usable(first).await, on_hand_and_usable(second).await], [[0, 0], [20, 10]]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_with_the_outside_wholesaler_counts_its_packs_and_their_returns() {
+    let node = region().await;
+    let [maker, buyer] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = make(maker).await;
+    maker.post(SHIP, json!(codes[..2])).await;
+    let other = json!({ "code": pack_code(&gtin(2), "B1", "S1"), "medicine": tablets("Otherol") });
+    let lines = [(1, 2), (2, 1)]
+        .map(|(it, quantity)| json!({ "product": gtin(it), "name": "Any", "quantity": quantity, "price": "15" }));
+    let order = json!({ "number": "PO-1", "supplier": { "name": "Example" }, "currency": "CNY", "lines": lines });
+    let path =
+        format!("/v1/purchase-orders/{}", buyer.post("/v1/purchase-orders", order).await["id"].as_str().unwrap());
+    buyer
+        .post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": codes[0] }, { "code": codes[1] }, other] }))
+        .await;
+    assert_eq!(buyer.amounts().await, "0 45 0 0 45 0");
+    buyer.post("/v1/packs/return-outside?supplier=Example", json!(codes[..1])).await;
+    let given = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": other["code"] })).await;
+    buyer.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": other["code"] })).await;
+    let line = json!({ "product": gtin(2), "lot": "B1", "quantity": 1, "hold": buyer.get("/v1/stock/quarantine").await["holds"][0]["id"] });
+    buyer.post("/v1/stock/return", json!({ "order": "PO-1", "lines": [line] })).await;
+    assert_eq!(fields(&buyer.get(&path).await["lines"], &["received", "returned"]), json!([[1, 1], [0, 1]]));
+}

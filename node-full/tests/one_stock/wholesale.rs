@@ -510,6 +510,26 @@ async fn packs_are_received_only_on_the_order_that_they_were_shipped_on() {
     {
         assert!(buyer.send(path, &body).await.text().contains("shipped on the order PO-9"), "{path}");
     }
-    buyer.post("/v1/goods-in", delivery("PO-9")).await;
+    assert_eq!(buyer.post("/v1/goods-in", delivery("PO-9")).await["number"], 1);
     assert_eq!(buyer.amounts().await, "0 9 0 0 9 0");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_that_moves_to_another_order_takes_its_price_and_its_returns() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 10, "price": "9" }]);
+    let order = json!({ "number": "PO-2", "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
+    buyer.post("/v1/purchase-orders", order).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", with(goods("A1", 10), "order", "PO-2")).await;
+    buyer.post("/v1/goods-in/1/correct", json!({ "without_order": true, "order": "PO-1", "reason": "Typo" })).await;
+    assert_eq!(buyer.amounts().await, "0 80 0 0 80 0");
+    buyer.refusal("/v1/stock/return", with(goods("A1", 1), "order", "PO-2")).await;
+    buyer.post("/v1/stock/return", goods("A1", 1)).await;
+    buyer.post("/v1/stock/return", with(goods("A1", 2), "order", Value::Null)).await;
+    assert_eq!(
+        fields(&seller.get("/v1/stock/shipments").await["batches"], &["number", "returning"]),
+        json!([["PO-1", 3]])
+    );
 }

@@ -41,3 +41,5 @@ pub(crate) const BATCH_CORRECTED: &str = "batch-corrected";
 const NOTES: Table<(MemberId, Digest), Json<MovementNote>> = Table::new("movement-note");
 /// The right supplier of each corrected goods receipt, by its ID.
 pub(crate) const CORRECTED_SUPPLIERS: Table<(MemberId, Digest), String> = Table::new("receipt-supplier");
+/// The right order of each corrected goods receipt, by its ID. Empty if it has none.
+pub(crate) const CORRECTED_ORDERS: Table<(MemberId, Digest), String> = Table::new("receipt-order");

@@ -33,7 +33,7 @@ use crate::{
                 },
                 types::{EntryDetails, EntryKind},
             },
-            notes::CORRECTED_SUPPLIERS,
+            notes::{CORRECTED_ORDERS, CORRECTED_SUPPLIERS},
         },
         trade::service::orders::receipts::Purchase,
     },
@@ -164,7 +164,7 @@ fn commit(
 
 impl Correcting<'_, '_> {
     fn apply(mut self, new: &NewReceiptCorrection, purchase: Option<&Purchase>) -> Result<GoodsReceipt, Problem> {
-        let mut receipt = self.corrected(new)?;
+        let mut receipt = self.corrected(new, purchase)?;
         let correction = self.describe(&receipt);
         if correction.supplier.is_none() && receipt.order == self.earlier.order && correction.lines.is_empty() {
             let is_repeat = receipt.corrections.last().is_some_and(|last| last.reason == self.reason);
@@ -202,12 +202,15 @@ impl Correcting<'_, '_> {
         if let Some(purchase) = self.new_order.filter(|_| correction.new_order.is_some()) {
             order::put_on(self.journal, (&self.id, &receipt), purchase)?;
         }
+        if receipt.order != self.earlier.order {
+            CORRECTED_ORDERS.insert(self.journal.tx, &(member, self.id), &receipt.order.clone().unwrap_or_default())?;
+        }
         receipt.corrections.push(correction);
         Ok(receipt)
     }
 
     /// Returns the receipt with the requested values.
-    fn corrected(&self, new: &NewReceiptCorrection) -> Result<GoodsReceipt, Problem> {
+    fn corrected(&self, new: &NewReceiptCorrection, old_order: Option<&Purchase>) -> Result<GoodsReceipt, Problem> {
         let mut receipt = self.earlier.clone();
         receipt.supplier = checked_text("supplier", new.supplier.as_deref())?.or(receipt.supplier);
         receipt.order = match (receipt.order.filter(|_| !new.without_order), self.new_order) {
@@ -237,8 +240,13 @@ impl Correcting<'_, '_> {
                 lines::set_amount(line, (0, 0), self.contents(line)?)?;
             }
             let goods = batch(line)?;
-            let ordered = self.new_order.filter(|_| line.price.is_none()).map(|it| it.price(&goods.0, &self.currency));
-            let ordered = ordered.transpose()?.flatten().map(|it| Price::new(it, &self.currency, None).price);
+            let price_on = |order: Option<&Purchase>| -> Result<_, Problem> {
+                let price = order.map(|it| it.price(&goods.0, &self.currency)).transpose()?.flatten();
+                Ok(price.map(|it| Price::new(it, &self.currency, None).price))
+            };
+            // A price that came from the wrong order goes with it.
+            let is_ordered = line.price.is_none() || line.price == price_on(old_order)?;
+            let ordered = price_on(self.new_order.filter(|_| is_ordered))?;
             let Some(price) = prices.get(&goods).or(ordered.as_ref()) else { continue };
             if currency != self.currency || (line.expiry.is_none() && line.action != ReceiptAction::Count) {
                 return Err(refusal(line, "invalid.receipt-old"));

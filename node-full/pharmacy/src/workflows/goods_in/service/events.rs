@@ -8,7 +8,9 @@ use super::{
 use crate::{
     domain::{
         action::ReceiptParams,
+        scanned,
         stock::{counted::service::location, notes::MovementNote},
+        trade::service::orders::movement::OrderCheck,
     },
     workflows::{
         goods_in::types::{NewDelivery, ReceiptAction},
@@ -20,8 +22,12 @@ use crate::{
 };
 use futures_util::{StreamExt, stream};
 use medproof_basics::{code::Code, messages::Language};
-use medproof_core::hash::Digest;
-use medproof_ledger::{index::LedgerIndex, items, items::ItemReference};
+use medproof_core::{hash::Digest, identity::MemberId};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{self, ItemReference},
+    node::Node,
+};
 use medproof_platform::{
     api::problem::Problem,
     submit::{Submitter, call::MemberRequest},
@@ -49,14 +55,47 @@ pub(super) async fn confirm_shipments(
     }
     // An earlier attempt may have confirmed a part of the goods, so the event's ID depends on those that are left.
     let codes = json!(items.iter().map(|item| &item.code).collect::<Vec<_>>()).to_string();
-    let params = ReceiptParams {
-        site: SiteId(submitter.node.config().member.site),
-        order: delivery.order.as_deref().map(str::trim),
-        override_reason: delivery.override_reason.as_deref(),
-    };
+    let params = receipt_params(submitter.node, delivery);
     let request = ActionRequest { kind: number::RECEIVE, call: call.step(codes.as_bytes()), capacity: None, params };
     note.save(submitter.node.db(), &request.call).await?;
     packs::act(submitter, request, items).await?.left_out.into_iter().flatten().next().map_or(Ok(()), Err)
+}
+
+/// Marks the shipped goods that the named order would refuse. Otherwise their receipt would be stored, and never complete.
+pub(super) fn compare_shipped(
+    node: &Node,
+    member: MemberId,
+    delivery: &NewDelivery,
+    plan: &mut Plan,
+) -> Result<(), Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut shipped = Vec::new();
+    for (position, (planned, line)) in plan.lines.iter().zip(&delivery.lines).enumerate() {
+        if delivery.order.is_some() && matches!(planned.outcome, Ok(ReceiptAction::Receive)) {
+            let found = items::resolve(&index, Capacity::Holder, &[scanned::subject(&index, &line.code)?])?.found;
+            shipped.extend(found.into_iter().flatten().map(|item| (position, item)));
+        }
+    }
+    if shipped.is_empty() {
+        return Ok(());
+    }
+    let Some(check) = OrderCheck::new(node, member, number::RECEIVE, &receipt_params(node, delivery))? else {
+        return Ok(());
+    };
+    let differences = if delivery.override_reason.is_none() { check.differences(&shipped)? } else { Vec::new() };
+    for (position, problem) in differences.into_iter().chain(check.unshipped(&shipped)?) {
+        plan.lines.get_mut(position).into_iter().for_each(|line| line.outcome = Err(problem.clone()));
+    }
+    Ok(())
+}
+
+fn receipt_params<'a>(node: &Node, delivery: &'a NewDelivery) -> ReceiptParams<'a> {
+    ReceiptParams {
+        site: SiteId(node.config().member.site),
+        order: delivery.order.as_deref().map(str::trim),
+        override_reason: delivery.override_reason.as_deref(),
+    }
 }
 
 /// Sends the events that record outside goods. It plans again after each stage, because another hospital may record

@@ -110,6 +110,7 @@ fn previewed_plan(node: &Node, member: MemberId, delivery: &NewDelivery, source:
     let (mut plan, _) = checked_plan(node, member, delivery, source)?;
     let view = node.view();
     shipments::compare(node, member, (delivery, source), &mut plan)?;
+    events::compare_shipped(node, member, delivery, &mut plan)?;
     refuse_repeats(node, &view, member, delivery, &mut plan);
     let purchase = find_purchase(node, member, delivery)?;
     compare_with_order(&view, purchase.as_ref(), delivery, &Digest::ZERO, &mut plan)?;
@@ -215,6 +216,7 @@ fn inspect(
         shipments::compare(node, member, (delivery, source), &mut plan)?;
     }
     raise_alerts(node, call, &plan)?;
+    events::compare_shipped(node, member, delivery, &mut plan)?;
     suspects::service::set_aside_at_goods_in(node, call.caller, &delivery.refused)?;
     audit::note_set_aside(delivery.refused.len());
     contracts::check(node, member, &mut plan)?;

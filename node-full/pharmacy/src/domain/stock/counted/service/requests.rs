@@ -82,8 +82,12 @@ pub fn return_as_of(
 fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[BookedLine]) -> Result<(), Problem> {
     for (item, line) in lines.iter().enumerate() {
         let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
-        let mut orders = entries.filter(|it| it.kind == EntryKind::Receipt).filter_map(|it| it.details.order);
-        if !orders.any(|order| purchase.is_named(&order)) && purchase.dispensed_of(&line.product, &line.lot)? == 0 {
+        let receipts = entries.filter(|it| it.kind == EntryKind::Receipt);
+        let orders = receipts.map(|it| return_orders::order_of(journal.tx, journal.booking.member, it));
+        let orders = orders.collect::<Result<Vec<_>, _>>()?;
+        if !orders.iter().flatten().any(|order| purchase.is_named(order))
+            && purchase.dispensed_of(&line.product, &line.lot)? == 0
+        {
             return Err(invalid::value("order", line.lot.as_str(), "invalid.order-batch").extra("item", item));
         }
     }

@@ -8,10 +8,16 @@ use super::{
     writer::JournalWriter,
 };
 use crate::domain::{
+    prices::costs::RECEIPT_OF_ENTRY,
     restrictions::stock_holds,
-    stock::{counted::types::EntryKind, late::LateEntry},
+    stock::{
+        counted::types::{EntryKind, JournalEntry},
+        late::LateEntry,
+        notes::CORRECTED_ORDERS,
+    },
     trade::service::orders::receipts::Purchase,
 };
+use medproof_basics::db::Readable;
 use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId, ProductCode},
@@ -33,11 +39,9 @@ pub(super) fn find(
         let mut numbers = Vec::new();
         for entry in totals::of_batch(&node.view(), (member, line.product.clone(), line.lot.clone())) {
             let entry = entry?;
-            if entry.kind == EntryKind::Receipt
-                && entry.details.serial.is_none()
-                && !numbers.contains(&entry.details.order)
-            {
-                numbers.push(entry.details.order);
+            if entry.kind == EntryKind::Receipt && entry.details.serial.is_none() {
+                let order = order_of(&node.view(), member, entry)?;
+                numbers.extend((!numbers.contains(&order)).then_some(order));
             }
         }
         // Stock that never arrived by count has come back from patients.
@@ -64,6 +68,13 @@ pub(super) fn find(
         Ok(if is_only || delivery.supplier.is_some() { found } else { Vec::new() })
     };
     lines.iter().map(of_line).collect()
+}
+
+/// Returns the order of a receipt's entry, which a correction may have changed.
+pub(super) fn order_of(rows: &impl Readable, member: MemberId, entry: JournalEntry) -> Result<Option<String>, Problem> {
+    let receipt = RECEIPT_OF_ENTRY.get(rows, &(member, entry.number))?;
+    let corrected = receipt.map_or(Ok(None), |id| CORRECTED_ORDERS.get(rows, &(member, id)))?;
+    Ok(corrected.map_or(entry.details.order, |order| Some(order).filter(|it| !it.is_empty())))
 }
 
 /// Returns the box that a line's units are from, if it was scanned or their hold names it.

@@ -152,7 +152,8 @@ impl<'a> OrderCheck<'a> {
             let (mut order, mut sender) = (self.named, None);
             if self.direction == Direction::Receiving {
                 let Some(last) = reader.last_movement(item)? else { continue };
-                sender = Some(last.member);
+                // The company that has passed such goods on is no member.
+                sender = Some(last.member).filter(|_| !matches!(last.body.act, Act::ShipOutside(_)));
                 if let (None, Act::Ship(ship)) = (order, &last.body.act) {
                     order = purchase_of(orders, self.member, ship.trade)?.map(|head| head.id);
                 }

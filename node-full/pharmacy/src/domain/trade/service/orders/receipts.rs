@@ -12,7 +12,7 @@ use super::{
     index::Orders,
     open, product_key, statement,
     store::{self, BOOKINGS, Booking, RecordedPacks},
-    tally::Tally,
+    tally::{Tally, dispensed},
 };
 use crate::domain::{
     medicines::service::{own, pack_contents},
@@ -263,7 +263,11 @@ impl Purchase {
     /// Lists the batch of each pack with a serial from which patients have had something. What they return is counted stock.
     pub(crate) fn dispensed_batches(&self) -> Result<Vec<(ProductCode, Lot)>, Problem> {
         let tally = Tally::of(&self.orders, &self.order)?;
-        let packs = tally.dispensed_packs(&self.orders.index())?;
+        let index = &self.orders.index();
+        let mut packs = tally.dispensed_packs(index)?;
+        // A member's boxes are in its counted shipments.
+        let recorded = Vec::from_iter(tally.recorded_packs().filter(|_| self.seller().is_none()));
+        packs.extend(dispensed(index, recorded.iter())?);
         Ok(packs.into_iter().map(|(pack, lot)| (pack.product.clone(), lot)).collect())
     }
 

@@ -120,14 +120,7 @@ impl Tally {
 
     /// Lists the packs from which patients have had something, each with its batch.
     pub(super) fn dispensed_packs(&self, index: &LedgerIndex<'_>) -> Result<Vec<(&PackId, Lot)>, Problem> {
-        let mut found = Vec::new();
-        for pack in self.packs.keys().chain(&self.returned) {
-            let steps = index.custody(&index.paths().pack(pack))?;
-            if steps.iter().any(|(_, it)| matches!(it.entry().kind, number::DISPENSE | number::DISPENSE_PARTLY)) {
-                found.extend(index.lot_of(pack)?.map(|leaf| (pack, leaf.lot)));
-            }
-        }
-        Ok(found)
+        dispensed(index, self.packs.keys().chain(&self.returned))
     }
 
     /// Returns true if a return or a counted shipment has not arrived.
@@ -175,6 +168,13 @@ impl Tally {
                 }
                 Act::Return(fields) if is_by_buyer && head.seller == Some(fields.consignee) => {
                     tally.add_return((orders, order), &mut reader, &event)?;
+                }
+                // A member's packs that came through the outside supplier.
+                Act::ReturnOutside(_) if is_by_buyer && head.seller.is_none() => {
+                    for item in affected_by(&event.body.act) {
+                        let packs = reader.packs_at(item, position)?.into_iter();
+                        tally.returned.extend(packs.filter(|pack| tally.packs.remove(pack).is_some()));
+                    }
                 }
                 _ => {}
             }
@@ -405,6 +405,21 @@ impl Tally {
         }
         Ok(())
     }
+}
+
+/// Selects the packs from which patients have had something, each with its batch.
+pub(super) fn dispensed<'a>(
+    index: &LedgerIndex<'_>,
+    packs: impl Iterator<Item = &'a PackId>,
+) -> Result<Vec<(&'a PackId, Lot)>, Problem> {
+    let mut found = Vec::new();
+    for pack in packs {
+        let steps = index.custody(&index.paths().pack(pack))?;
+        if steps.iter().any(|(_, it)| matches!(it.entry().kind, number::DISPENSE | number::DISPENSE_PARTLY)) {
+            found.extend(index.lot_of(pack)?.map(|leaf| (pack, leaf.lot)));
+        }
+    }
+    Ok(found)
 }
 
 /// Finds those `packs` of a returned item that the seller has sent back to the buyer, each with whether it has arrived.
