@@ -156,8 +156,19 @@ pub(super) fn find(
         }
     }
     for (pack, scan) in scans {
-        if let Some((booked, found)) = contents(book, id, &pack, &scan)?.filter(|(booked, found)| booked != found) {
-            differences.push(of_contents(&book.index(), id.member, &pack, (booked, found))?);
+        match contents(book, id, &pack, &scan)? {
+            Some((booked, found)) if booked != found => {
+                differences.push(of_contents(&book.index(), id.member, &pack, (booked, found))?);
+            }
+            // A correction has made its count void, and the difference that it showed must not be lost with it.
+            None if scan.contents.is_some_and(|(booked, found)| booked != found) => {
+                let booked = book.pack(&pack)?.filter(|it| it.is_on_hand() && it.location == location);
+                differences.extend(
+                    booked
+                        .map(|it| Difference { found: 0, ..of_pack(DifferenceKind::NotCounted, &pack, Some(&it.lot)) }),
+                );
+            }
+            _ => {}
         }
         let difference = match book.pack(&pack)? {
             Some(booked) if booked.changed >= scan.position || matches!(scan.contents, Some((0, _))) => continue,
