@@ -237,6 +237,34 @@ test("a saved medicine follows the correction of its batch", OPTIONS, async (con
   assert.equal((await storedRecords(page)).length, 1);
 });
 
+test("a correction leaves the batch that a relative got, or that was scanned", OPTIONS, async (context) => {
+  const product = await newMedicine(node, { digits: "0950400005099" });
+  const lots = ["SHARED", "SCANNED", "OTHER"];
+  const { nurse, pharmacist } = node.demo.tokens;
+  for (const lot of lots)
+    await asked(node, "/v1/lots", { product, lot, expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
+  await asked(node, "/v1/stock/receive", { lines: lots.map((lot) => ({ product, lot, quantity: 3 })) }, pharmacist);
+  const [patient, relative] = [await newPatient(node, "Noether"), await newPatient(node, "Hodgkin")];
+  const give = (lot, to) => asked(node, "/v1/dispensings", { product, lot, patient: to }, nurse);
+  const wrong = [await give("SHARED", patient), await give("SCANNED", patient)];
+  await give("SHARED", relative);
+  const page = await open(context);
+  await addAll(page, patient);
+  await type(page, `(01)${product}(10)SCANNED`);
+  await headline(page);
+  for (const [who, corrected] of [
+    [relative, []],
+    [patient, wrong],
+  ]) {
+    for (const { id } of corrected)
+      await asked(node, "/v1/dispensings/correct", { dispensing: id, lot: "OTHER", reason: "Misread" }, pharmacist);
+    await page.goto(`${node.url}/my/#code=${await invited(node, who)}`);
+    await screen(page, "medicines");
+    await page.goto(node.url);
+  }
+  assert.deepEqual((await storedRecords(page)).map(({ lot }) => lot).sort(), ["OTHER", "SCANNED", "SHARED"]);
+});
+
 test("a German pack is the same pack by its PPN and by its GTIN", OPTIONS, async (context) => {
   const patient = await nationalPack("2:03752864", "DE1", `]d201${checked("0415003752864")}21DE1`);
   const ppn = "]d1[)>\u001e06\u001d9N110375286414\u001dSDE1\u001e\u0004";

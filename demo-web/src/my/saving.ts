@@ -11,6 +11,8 @@ import type { Judged, Judgement } from "./judged.js";
 export interface Candidate {
   entry: Entry;
   pack: Pack;
+  /** This patient's records of it. The stored pack may have a relative's too. */
+  records: string[];
   isAdded: boolean;
   isExpired: boolean;
 }
@@ -29,6 +31,7 @@ export async function candidates({ all }: Judgement): Promise<Candidate[]> {
       .flatMap(({ entry }) => entry.id?.slice(-32) ?? []);
     found.set(item.id, {
       entry: judged.entry,
+      records,
       pack: withRecord(known ?? { ...newPack(item, scan), ...checkedFields(judged.answer, null) }, judged, records),
       isAdded: known?.isKept === true && repliesOf(known).hospital?.dispensedDate === replies.hospital?.dispensedDate,
       isExpired: reasons.includes("expiry.expired"),
@@ -48,23 +51,31 @@ export async function save(chosen: Candidate[]): Promise<void> {
 /** Passes the hospital's current notices and corrections on to the medicines that were added earlier. Only this page can ask for them. */
 export async function updateSaved(judgement: Judgement): Promise<void> {
   const packs = new Packs();
-  const [current, kept] = await Promise.all([candidates(judgement), packs.kept()]);
-  for (const { pack, isAdded } of current) {
-    const earlier = kept.find(
-      ({ id, hospital }) =>
-        id !== pack.id && hospital?.records?.some((record) => pack.hospital?.records?.includes(record)),
+  for (const { pack, isAdded, records: own } of await candidates(judgement)) {
+    const earlier = (await packs.kept()).filter(
+      (other) => other.id !== pack.id && recordsOf(other).some((record) => own.includes(record)),
     );
-    if (earlier) {
-      // The hospital has corrected the record. Another one may still name the earlier batch.
-      await packs.change(pack, { ...pack, ...(!pack.label && earlier.label && { label: earlier.label }) });
-      if (current.every((other) => other.pack.id !== earlier.id)) await packs.remove(earlier.id);
+    if (earlier.length > 0) {
+      // The hospital has corrected a record.
+      const label = pack.label || earlier[0]?.label;
+      await packs.change(pack, { ...pack, ...(label && { label }) });
+      for (const other of earlier) await detach(packs, other, own);
     } else if (isAdded)
       await packs.update(pack.id, (stored) => ({
-        ...(pack.hospital && { hospital: pack.hospital }),
+        ...(pack.hospital && { hospital: { ...pack.hospital, records: [...new Set([...recordsOf(stored), ...own])] } }),
         replies: { ...repliesOf(stored), hospital: pack.replies?.hospital ?? null },
       }));
   }
 }
+
+/** Takes records off a saved medicine. It stays if another record names it, or if somebody has checked its own code. */
+async function detach(packs: Packs, { id, hospital, proof }: Pack, moved: string[]): Promise<void> {
+  const records = hospital?.records?.filter((record) => !moved.includes(record)) ?? [];
+  if (records.length === 0 && proof === null) await packs.remove(id);
+  else if (hospital) await packs.renew(id, { hospital: { ...hospital, records } });
+}
+
+const recordsOf = (pack: Pack): string[] => pack.hospital?.records ?? [];
 
 /** Finds the same pack among the stored ones, whichever of its product codes was scanned. */
 function findStored(parser: Verifier, stored: Pack[], id: string, scan: string): Pack | undefined {
@@ -95,7 +106,11 @@ function withRecord(pack: Pack, { entry, answer }: Judged, records: string[]): P
   return {
     ...pack,
     isKept: true,
-    hospital: { name: whatIn(entry), isNoticeProved: provesNotice(answer), records },
+    hospital: {
+      name: whatIn(entry),
+      isNoticeProved: provesNotice(answer),
+      records: [...new Set([...recordsOf(pack), ...records])],
+    },
     replies,
   };
 }
