@@ -209,11 +209,13 @@ impl Entry {
     /// Adds the product's other batches to a pack whose batch a hospital has typed, and may have corrected since. One
     /// that is new since the pack's own proof may be its batch by now, until the pack is proved again.
     fn add_other_lots(&self, client: &Client, facts: &mut Facts) {
+        // A warning about another batch must not push aside one about its own.
+        let is_calm = facts.batch.is_some() && facts.all_recalls().is_empty();
         for recall in client.recalls().iter().filter(|recall| self.products().contains(&recall.product)) {
             let Some(lot) = recall.lot.as_ref().filter(|lot| !self.may_be_of(lot)) else { continue };
             if self.is_current() || self.facts.other_lots.contains(lot) {
                 facts.other_lots.extend((!facts.other_lots.contains(lot)).then(|| lot.clone()));
-            } else if facts.batch.is_some() {
+            } else if is_calm {
                 facts.recalls.push(recall.clone());
             }
         }
