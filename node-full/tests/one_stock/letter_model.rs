@@ -148,6 +148,21 @@ async fn check(staff: Staff<'_>, medicine: &Medicine, shape: u32, rng: &mut Seed
         let records = staff.get(&format!("/fhir/MedicationDispense?patient={patient}")).await;
         assert_eq!(listed.contains_key(&patient), expected, "{line}: {records}");
     }
+
+    // Calls count for this letter, and not for the next one.
+    for (patient, found) in &listed {
+        for topic in found["topics"].as_array().unwrap() {
+            staff.reach(patient, topic).await;
+        }
+    }
+    let reached = async |letter: &Value| {
+        let path = format!("/v1/recalls/recipients?letter={}", letter["id"].as_str().unwrap());
+        staff.get(&path).await["totals"]["reached"].take()
+    };
+    assert_eq!(reached(&letter).await, listed.len(), "{line}");
+    staff.post(&format!("{LETTERS}/{}/lift", letter["id"].as_str().unwrap()), json!({ "reason": "Cleared" })).await;
+    let next = staff.post(LETTERS, json!({ "issuer": "Other Pharma", "date": date, "lines": [line] })).await;
+    assert_eq!(reached(&next).await, 0, "{line}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -21,6 +21,7 @@ mod mixed_stock;
 mod model;
 mod months;
 mod opening;
+mod order_model;
 mod outside;
 mod pack_sizes;
 mod patient_returns;

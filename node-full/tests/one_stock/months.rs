@@ -108,6 +108,8 @@ enum Mistake {
     Removal(Value, u32),
     /// A request that was only noted on paper.
     Paper(String, Value),
+    /// The right selling price.
+    Price(Value),
 }
 
 impl Mistake {
@@ -120,6 +122,7 @@ impl Mistake {
                     .post("/v1/stock/reverse", json!({ "entry": entry, "quantity": quantity, "reason": "Typo" }))
                     .await;
             }
+            Self::Price(right) => staff.set("/v1/stock/prices/correct", right).await,
             Self::DoubleReceipt(receipt) => staff.reverse(&receipt).await,
             Self::Dispensing(done) => _ = staff.post("/v1/dispensings/undo", json!({ "dispensing": done["id"] })).await,
         }
@@ -168,6 +171,13 @@ async fn corrected_mistakes_leave_the_totals_of_clean_work() {
         let mut period = String::new();
         for step in 1..=45 {
             wait(&node, 1);
+            // After the last close.
+            if step as u64 == 41 + seed % 4 {
+                let price = |product, price| json!({ "product": product, "price": price });
+                staff.set("/v1/stock/prices", price(clean, "28")).await;
+                staff.set("/v1/stock/prices", price(faulty, "280")).await;
+                mistakes.push(Mistake::Price(price(faulty, "28")));
+            }
             let count = 1 + below(5);
             let pair = 2 * below(4) as usize;
             let fill =

@@ -144,9 +144,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_standby_of_an_earlier_release_is_a_problem() {
-        let released: StandbyReport = serde_json::from_str(r#"{"time_ms":1,"records_epoch":0}"#).unwrap();
+    fn a_standby_of_an_earlier_release_is_a_problem() -> serde_json::Result<()> {
+        let released: StandbyReport = serde_json::from_str(r#"{"time_ms":1,"records_epoch":0}"#)?;
         assert_eq!(standby_problem(released, 1, 0), Some(Code::NodeStandbyVersion));
         assert_eq!(standby_problem(StandbyReport { rules_version: RULES_VERSION, ..released }, 1, 0), None);
+        Ok(())
     }
 }
