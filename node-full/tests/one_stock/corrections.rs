@@ -286,3 +286,18 @@ async fn the_stock_follows_a_box_that_cannot_leave_its_recalled_batch() {
     }
     assert_eq!([staff.affected(&gtin(1), "A").await, staff.affected(&gtin(1), "B").await], [[0, 1], [1, 0]]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn units_that_were_written_off_stay_a_loss_when_their_box_changes_its_batch() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = &staff.receive_boxes(1, "Examplol", 1).await[0];
+    staff
+        .post("/v1/dispensings", json!({ "patient": staff.patient().await, "code": code, "quantity": super::units(4) }))
+        .await;
+    staff.post("/v1/packs/write-off-partly?units=3", json!([code])).await;
+    staff.post(CORRECT, json!({ "code": code, "lot": "Z9", "expiry": medproof_tests::calendar::expiry_date() })).await;
+    let report = staff.get("/v1/stock/value?from=2020-01-01").await;
+    let units = |row: &serde_json::Value| ["sales", "losses", "closing"].map(|it| row["figures"][it]["units"].clone());
+    assert_eq!(Vec::from_iter(report["rows"].as_array().unwrap().iter().map(units)), [[0, 0, 0], [4, 3, 3]]);
+}

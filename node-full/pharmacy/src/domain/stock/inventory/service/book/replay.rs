@@ -191,15 +191,31 @@ impl EventPosting<'_> {
         let right = BookedPack { lot: lot.clone(), ..wrong.clone() };
         let (full, _) = self.past.read(&self.index, pack, self.position)?;
         self.set_size(&pack.product, lot, full)?;
+        let lost = self.partial_losses(pack)?;
+        let dispensed = i64::from(full) - i64::from(wrong.units) - lost.iter().map(|(_, units)| units).sum::<i64>();
         for (booked, change) in [(&wrong, -1), (&right, 1)] {
             let movements = self.movements(pack, booked);
             movements.book(Flow::Received, change, change * i64::from(full));
-            movements.book(Flow::Dispensed, 0, -change * (i64::from(full) - i64::from(booked.units)));
+            movements.book(Flow::Dispensed, 0, -change * dispensed);
+            lost.iter().for_each(|(flow, units)| movements.book(*flow, 0, -change * units));
             if let Some(flow) = booked.left_by {
                 movements.book(flow, -change, -change * i64::from(booked.units));
             }
         }
         self.save(pack, right)
+    }
+
+    /// Lists the units that have been written off from a pack before this event, each with its column.
+    fn partial_losses(&self, pack: &PackId) -> Result<Vec<(Flow, i64)>> {
+        let mut lost = Vec::new();
+        for (at, step) in self.index.custody(&self.index.paths().pack(pack))? {
+            if at.0 < self.position.0 && step.entry().kind == number::WRITE_OFF_PARTLY {
+                let body = history::body_at(&self.index, at)?;
+                let Act::WriteOffPartly(fields) = &body.act else { continue };
+                lost.push((self.flow_of(body.idempotency, Flow::WrittenOff)?, fields.amount.get().into()));
+            }
+        }
+        Ok(lost)
     }
 
     /// Corrects the units in a pack. Nobody has handled it, so a stocktake must still find it.
