@@ -181,7 +181,5 @@ pub(crate) const RECEIPT_COSTS: Table<(MemberId, Digest, ProductCode), Json<Pric
 pub(crate) const BATCH_COSTS: Table<(MemberId, ReceivedBatch), Json<Price>> = Table::new("receipt-batch-cost");
 /// The time of each receipt that is opening stock, by its ID.
 pub(crate) const OPENING_RECEIPTS: Table<(MemberId, Digest), UnixMillis> = Table::new("receipt-opening");
-/// The ID of the goods receipt that a journal entry belongs to.
-pub(crate) const RECEIPT_OF_ENTRY: Table<(MemberId, u64), Digest> = Table::new("stock-entry-receipt");
 const LATE_COSTS: Table<(MemberId, ProductCode), Json<Vec<LateCost>>> = Table::new("late-cost");
 const REVALUATIONS: Table<(MemberId, ProductCode, UnixMillis, String), Json<Price>> = Table::new("revaluation");

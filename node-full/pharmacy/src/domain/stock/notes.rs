@@ -39,6 +39,8 @@ impl MovementNote {
 pub(crate) const BATCH_CORRECTED: &str = "batch-corrected";
 
 const NOTES: Table<(MemberId, Digest), Json<MovementNote>> = Table::new("movement-note");
+/// The ID of the goods receipt that a journal entry belongs to.
+pub(crate) const RECEIPT_OF_ENTRY: Table<(MemberId, u64), Digest> = Table::new("stock-entry-receipt");
 /// The right supplier of each corrected goods receipt, by its ID.
 pub(crate) const CORRECTED_SUPPLIERS: Table<(MemberId, Digest), String> = Table::new("receipt-supplier");
 /// The right order of each corrected goods receipt, by its ID. Empty if it has none.

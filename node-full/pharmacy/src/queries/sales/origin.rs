@@ -6,12 +6,12 @@ use crate::domain::{
     money::UnitValue,
     prices::{
         Position, Price,
-        costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, RECEIPT_OF_ENTRY, ReceivedBatch},
+        costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, ReceivedBatch},
     },
     stock::{
         counted::service::{batch::signed, corrections::Correction, journal, restatement::SHIFTS},
         inventory::{service::book::CardRow, types::balance::StockFlows},
-        notes::MovementNote,
+        notes::{MovementNote, RECEIPT_OF_ENTRY},
     },
     trade::service::orders,
 };

@@ -8,7 +8,6 @@ use crate::{
             service::{corrections::canonical, links, own},
             types::quantity::PackContents,
         },
-        prices::costs::RECEIPT_OF_ENTRY,
         stock::{
             counted::{
                 service::{
@@ -26,7 +25,7 @@ use crate::{
                 types::balance::StockFlows,
             },
             late::{LATE_MOVEMENTS, LATE_REQUESTS},
-            notes::{BATCH_CORRECTED, CORRECTED_SUPPLIERS, MovementNote},
+            notes::{BATCH_CORRECTED, CORRECTED_SUPPLIERS, MovementNote, RECEIPT_OF_ENTRY},
         },
     },
     queries::sales::{

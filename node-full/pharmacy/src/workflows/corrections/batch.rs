@@ -4,20 +4,22 @@ use super::{restated, scanned};
 use crate::{
     domain::{
         medicines::service::{changes, links, own, plausibility::is_distant},
-        prices::costs::RECEIPT_OF_ENTRY,
         restrictions::{
             boxes,
             mixed::has_typed_batch,
             spoiled,
             usability::{Restriction, Usability},
         },
-        stock::counted::{
-            service::{
-                batch::{Batch, expiry_mismatch},
-                writer::JournalWriter,
-                wrong_batch::WrongBatch,
+        stock::{
+            counted::{
+                service::{
+                    batch::{Batch, expiry_mismatch},
+                    writer::JournalWriter,
+                    wrong_batch::WrongBatch,
+                },
+                types::{EntryKind, JournalEntry},
             },
-            types::{EntryKind, JournalEntry},
+            notes::RECEIPT_OF_ENTRY,
         },
     },
     workflows::{

@@ -16,7 +16,7 @@ use crate::{
         money::Money,
         prices::{
             Price,
-            costs::{AMENDMENTS, Amendment, RECEIPT_OF_ENTRY},
+            costs::{AMENDMENTS, Amendment},
         },
         restrictions::{enforcement, usability::Usability},
         settings,
@@ -33,7 +33,7 @@ use crate::{
                 },
                 types::{EntryDetails, EntryKind},
             },
-            notes::{CORRECTED_ORDERS, CORRECTED_SUPPLIERS},
+            notes::{CORRECTED_ORDERS, CORRECTED_SUPPLIERS, RECEIPT_OF_ENTRY},
         },
         trade::service::orders::receipts::Purchase,
     },

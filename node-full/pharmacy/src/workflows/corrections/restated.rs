@@ -1,8 +1,11 @@
 //! Points receipts and scanned boxes to the entries that replace theirs.
 
 use crate::domain::{
-    prices::costs::{AMENDMENTS, Amendment, RECEIPT_OF_ENTRY},
-    stock::counted::service::{batch::Batch, restatement::Restated, scanned_boxes::BOX_ENTRIES, writer::JournalWriter},
+    prices::costs::{AMENDMENTS, Amendment},
+    stock::{
+        counted::service::{batch::Batch, restatement::Restated, scanned_boxes::BOX_ENTRIES, writer::JournalWriter},
+        notes::RECEIPT_OF_ENTRY,
+    },
 };
 use medproof_platform::api::problem::Problem;
 

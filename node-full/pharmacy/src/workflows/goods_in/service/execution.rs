@@ -16,14 +16,11 @@ use super::{
 };
 use crate::{
     domain::{
-        prices::costs::{OPENING_RECEIPTS, RECEIPT_OF_ENTRY},
+        prices::costs::OPENING_RECEIPTS,
         restrictions::notices,
         stock::{
-            counted::{
-                service::{self as bulk, delivery_note::NotedBatch},
-                types::EntryKind,
-            },
-            notes::MovementNote,
+            counted::{service as bulk, service::delivery_note::NotedBatch, types::EntryKind},
+            notes::{MovementNote, RECEIPT_OF_ENTRY},
         },
         trade::service::orders::receipts::Purchase,
     },

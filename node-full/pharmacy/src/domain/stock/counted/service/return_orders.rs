@@ -8,12 +8,11 @@ use super::{
     writer::JournalWriter,
 };
 use crate::domain::{
-    prices::costs::RECEIPT_OF_ENTRY,
     restrictions::stock_holds,
     stock::{
         counted::types::{EntryKind, JournalEntry},
         late::LateEntry,
-        notes::CORRECTED_ORDERS,
+        notes::{CORRECTED_ORDERS, RECEIPT_OF_ENTRY},
     },
     trade::service::orders::receipts::Purchase,
 };
