@@ -214,6 +214,41 @@ impl PatientRecordStore {
         })
     }
 
+    /// Writes a new version of the record with the quantity that the patient really has, unless it states that already.
+    /// `is_current` is as in [`Self::set_returned`].
+    pub fn correct_quantity(
+        &self,
+        context: AccessContext<'_>,
+        key: &DispensingKey,
+        (value, unit): (u64, &str),
+        is_current: impl FnOnce() -> Result<bool>,
+    ) -> Result {
+        self.transaction(|storage| {
+            let Some(link) = storage.read_link(key)? else { return Ok(()) };
+            if storage.metadata(link.record)?.is_none() {
+                return Ok(());
+            }
+            let (newest, next) = storage.revision(context, link.record)?;
+            let mut resource: Value = serde_json::from_str(newest.text()).map_err(|_| damaged())?;
+            let right = json!({ "value": value, "unit": unit });
+            // A record that was entered in error keeps its quantity.
+            let Some(quantity) = resource.get_mut("quantity").filter(|it| **it != right && value > 0) else {
+                return Ok(());
+            };
+            if !is_current()? {
+                return Ok(());
+            }
+            *quantity = right;
+            self.write(
+                storage,
+                context,
+                (link.record, next),
+                FhirResource::stored(newest.kind(), &resource.to_string())?,
+            )
+            .map(drop)
+        })
+    }
+
     /// Notes in the record that the patient may have got `lot` instead, so that a recall of either finds them.
     pub fn add_possible_batch(&self, context: AccessContext<'_>, key: &DispensingKey, lot: &str) -> Result {
         self.transaction(|storage| {

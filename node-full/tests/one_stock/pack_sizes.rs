@@ -4,12 +4,13 @@ use super::{
     HOSPITAL, Staff,
     late::as_of_now,
     months::{end_month, wait},
-    prescriptions::{DISPENSE, with},
+    prescriptions::{DISPENSE, packs, with},
     tablets, trace_code, units,
 };
 use crate::{jobs::unlimited, stock_balance::fields, test_node::TestNode};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 const RETURN: &str = "/v1/dispensings/return";
 
@@ -167,6 +168,31 @@ async fn a_box_that_has_left_whole_stays_one_box() {
         assert_eq!(staff.tasks().await.contains(&json!("pack-size-differs")), is_undone, "{case}");
         convert(staff).await;
         assert_eq!((staff.balanced_units(&product()).await, staff.amounts().await.as_str()), (56, "0 30 2 0 28 4"));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_record_of_a_whole_box_states_its_real_units() {
+    for (is_counted, has_loose) in [(false, false), (false, true), (true, false), (true, true)] {
+        let node = TestNode::region(&unlimited()).await;
+        let staff = Staff::of(&node, HOSPITAL);
+        buy(staff, 10, is_counted).await;
+        let whole = json!({ "patient": staff.patient().await, "code": code(1), "lot": "A1", "quantity": packs(1) });
+        let by_batch = json!({ "patient": whole["patient"], "product": product(), "lot": "A1", "quantity": packs(1) });
+        staff.post(DISPENSE, if is_counted { by_batch } else { whole }).await;
+        if has_loose {
+            give(staff, DISPENSE, 2, Some(4)).await;
+        }
+        for size in [20, 10, 8] {
+            correct_size(staff, size).await;
+            if has_loose || !is_counted {
+                convert(staff).await;
+            }
+            let list = staff.get(&format!("/v1/recalls/recipients?product={}&lot=A1", product())).await;
+            let given = list["recipients"].as_array().unwrap().iter().map(|it| &it["doses"][0]["record"]["quantity"]);
+            let units = BTreeSet::from_iter(given.map(|it| it["value"].as_u64().unwrap()));
+            assert_eq!(units, has_loose.then_some(4).into_iter().chain([size.into()]).collect(), "{is_counted}");
+        }
     }
 }
 

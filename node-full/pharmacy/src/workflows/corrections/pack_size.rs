@@ -6,16 +6,20 @@ use super::{
 };
 use crate::domain::{
     controlled,
-    medicines::{service::own, types::quantity::PackContents},
+    medicines::{
+        service::{self as medicines, links, own},
+        types::{NewMedicine, links::ChangeResult, quantity::PackContents},
+    },
     stock::counted::{
         service::{Booking, batch::Batch, checked_text, totals, writer},
         types::EntryKind,
     },
     stock::inventory::service::book::StockBook,
 };
+use crate::workflows::dispensing::service::resized;
 use medproof_basics::{caller::Caller, code::Code};
 use medproof_core::hash::Digest;
-use medproof_ledger::node::Node;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{invalid, names, problem::Problem},
     submit::{Submitter, call::MemberRequest},
@@ -37,6 +41,31 @@ pub struct PackSizeConversion {
     reason: String,
 }
 
+/// Changes a medicine's details. Counted batches without loose units take a new pack size at once, and so do their records.
+pub async fn change_medicine(
+    submitter: Submitter<'_>,
+    records: &PatientRecordStore,
+    call: &MemberRequest<'_>,
+    medicine: NewMedicine,
+) -> Result<ChangeResult, Problem> {
+    let (node, member) = (submitter.node, call.caller.member);
+    let product = names::product(&medicine.product)?;
+    let size = || own::contents(&LedgerIndex::new(&node.view()), member, &product).map(|it| it.per_pack);
+    let before = size()?;
+    let result = medicines::change(submitter, call, medicine).await?;
+    if size()? != before {
+        block_in_place(|| {
+            let view = node.view();
+            let index = LedgerIndex::new(&view);
+            links::products(&index, member, &product)?.iter().try_for_each(|code| {
+                let lots = index.lot_numbers_of(code)?;
+                lots.iter().try_for_each(|lot| resized::update_counted(node, records, call.caller, (code, lot)))
+            })
+        })?;
+    }
+    Ok(result)
+}
+
 /// Books the batch again under the medicine's pack size, and returns that. Repeating it changes nothing.
 pub async fn convert(
     submitter: Submitter<'_>,
@@ -45,8 +74,15 @@ pub async fn convert(
     request: &PackSizeConversion,
 ) -> Result<PackContents, Problem> {
     let reason = checked_text("reason", Some(&request.reason))?.ok_or_else(|| invalid::missing("reason"))?;
+    let node = submitter.node;
+    let (product, lot) = (names::product(request.product.trim())?, names::lot(request.lot.trim())?);
+    let batch = Batch::find(&LedgerIndex::new(&node.view()), &product, &lot)?;
     // The counted stock goes first, because a ledger without a quorum or on older rules must not hold it up.
-    let (contents, changes) = block_in_place(|| convert_counted(submitter.node, call.caller, request, &reason))?;
+    let (contents, changes) = block_in_place(|| convert_counted(node, call.caller, &batch, &reason))?;
+    block_in_place(|| {
+        resized::update_counted(node, records, call.caller, (&batch.product, &batch.lot))?;
+        resized::update_packs(node, records, call.caller, (&batch.product, &batch.lot))
+    })?;
     recorded_size::send(submitter, records, call, changes, &reason).await?;
     Ok(contents)
 }
@@ -55,13 +91,12 @@ pub async fn convert(
 fn convert_counted(
     node: &Node,
     caller: &Caller,
-    request: &PackSizeConversion,
+    batch: &Batch,
     reason: &str,
 ) -> Result<(PackContents, SizeChanges), Problem> {
     let member = caller.member;
     let book = StockBook::open(node, member)?;
     let index = book.index();
-    let batch = Batch::find(&index, &names::product(request.product.trim())?, &names::lot(request.lot.trim())?)?;
     let contents = own::contents(&index, member, &batch.product)?;
     let size = contents.per_pack.ok_or_else(|| Problem::new(Code::RequestPackSizeNeeded))?;
     controlled::require_countersigner(&index, member, [&batch.product])?;
@@ -71,7 +106,7 @@ fn convert_counted(
     }
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
-        recorded_size::note_size(journal, &batch, size.get())?;
+        recorded_size::note_size(journal, batch, size.get())?;
         let booked = own::batch_contents(journal.tx, &index, &batch.key(member))?.size();
         if !is_counted {
             // Units that come back from its packs later are counted in this size.
@@ -80,8 +115,8 @@ fn convert_counted(
         if booked == contents.size() {
             return Ok(());
         }
-        let entries = journal.convert(&batch, size, &format!("×{booked} → ×{size} · {reason}"))?;
-        restated::relink(journal, &batch, &entries)
+        let entries = journal.convert(batch, size, &format!("×{booked} → ×{size} · {reason}"))?;
+        restated::relink(journal, batch, &entries)
     })?;
     Ok((contents, recorded_size::changes(&book, member, (&batch.product, &batch.lot))?))
 }

@@ -18,6 +18,7 @@ use medproof_pharmacy::domain::{
     prescriptions::{equivalence, types::ConfirmParams},
     restrictions::enforcement,
 };
+use medproof_pharmacy::workflows::corrections::pack_size;
 use medproof_platform::api::problem::Problem;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -83,7 +84,8 @@ pub(crate) async fn change(
     controlled::admit_change(&app.node, context.caller()?.member, &request.product)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::change(app.submitter(), &request::member_request(&context)?, request).await?,
+        &pack_size::change_medicine(app.submitter(), &app.records, &request::member_request(&context)?, request)
+            .await?,
     ))
 }
 

@@ -20,6 +20,7 @@ pub mod late_pack;
 pub mod lost;
 mod record;
 pub mod reported;
+pub(crate) mod resized;
 pub(crate) mod return_correction;
 mod returned_box;
 pub mod returns;

@@ -62,7 +62,7 @@ pub struct Dispensing {
     pub(crate) is_mistake: bool,
     /// Whether staff asked for whole packs, although `amount` counts base units.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(super) is_whole: bool,
+    pub(crate) is_whole: bool,
     /// The other batch numbers that the patient may have got.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) possible_lots: BTreeSet<String>,
