@@ -363,6 +363,34 @@ async fn the_report_has_the_units_that_patients_got_from_an_opened_pack() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn units_that_came_back_from_a_spoiled_pack_before_the_import_are_held() {
+    for (hour, count, is_released, usable) in [(2, 10, true, 10), (7, 10, true, 0), (7, 3, true, 0), (7, 10, false, 0)]
+    {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.staff();
+        let code = pack_code(&gtin(1), "L1", "S1");
+        staff.receive(json!([line(&code, "Fridge", 8, 60)])).await;
+        let request = json!({ "patient": pharmacy.at(hour).patient().await, "code": code, "quantity": units(count) });
+        let id = staff.post("/v1/dispensings", request).await["id"].take();
+        pharmacy
+            .at(8)
+            .post("/v1/dispensings/return", json!({ "dispensing": id, "code": code, "location": "ICU" }))
+            .await;
+        let hold = staff.get("/v1/stock/quarantine").await["holds"][0]["id"].take();
+        let path = format!("/v1/stock/holds/{}/release", hold.as_str().unwrap());
+        let release = || staff.post(&path, json!({ "reason": "Sealed" }));
+        if is_released {
+            release().await;
+        }
+        pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+        if !is_released {
+            release().await;
+        }
+        assert_eq!(staff.units(&gtin(1), "usable").await, usable, "{hour} {count} {is_released}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn spoiled_stock_that_patients_bring_back_is_held_for_its_temperature() {
     let pharmacy = Pharmacy::new().await;
     let staff = pharmacy.staff();

@@ -30,6 +30,9 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::SiteId;
 use std::collections::HashMap;
 
+/// The stays of the units that have come back from packs with serials, by the ID of their dispensing.
+pub(super) type ReturnedStays = HashMap<String, Periods>;
+
 /// The movements of a batch since a log began.
 pub(super) struct BatchHistory<'a> {
     member: MemberId,
@@ -37,6 +40,7 @@ pub(super) struct BatchHistory<'a> {
     contents: PackContents,
     monitored: SiteId,
     extent: &'a Periods,
+    returned: &'a ReturnedStays,
     /// The stays of the units at each site. At the monitored site, the last stay has no end.
     stays: HashMap<u64, Periods>,
     /// The stays of the units that a move's first entry took.
@@ -61,7 +65,7 @@ impl<'a> BatchHistory<'a> {
         index: &LedgerIndex<'_>,
         (member, batch): (MemberId, &'a Batch),
         monitored: SiteId,
-        extent: &'a Periods,
+        (extent, returned): (&'a Periods, &'a ReturnedStays),
     ) -> Result<Self> {
         let entries = timeline(rows, (member, batch), extent.start_ms().unwrap_or(0))?;
         let contents = own::batch_contents(rows, index, &batch.key(member))?;
@@ -79,6 +83,7 @@ impl<'a> BatchHistory<'a> {
             contents,
             monitored,
             extent,
+            returned,
             stays: was_there.then(|| (monitored.0, Periods::always())).into_iter().collect(),
             moving: Periods::default(),
             ended_stays: Periods::default(),
@@ -108,6 +113,7 @@ impl<'a> BatchHistory<'a> {
 
     fn arrive(&mut self, entry: &JournalEntry, units: u64) {
         let anywhere = self.any_stays_until(entry.time_ms);
+        let in_pack = entry.details.dispensing.as_ref().and_then(|id| self.returned.get(id));
         let earlier = entry.details.dispensing.as_ref().and_then(|id| self.dispensings.get(id));
         let earlier = earlier.and_then(|at| self.departures.get_mut(*at)).map(|departure| &mut departure.stock);
         let (past, since_ms) = match (entry.kind, earlier) {
@@ -131,6 +137,7 @@ impl<'a> BatchHistory<'a> {
         *stays = stays
             .iter()
             .chain(past.iter())
+            .chain(in_pack.into_iter().flat_map(Periods::iter))
             .chain((entry.site == self.monitored.0).then_some(since_ms..u64::MAX))
             .collect();
     }

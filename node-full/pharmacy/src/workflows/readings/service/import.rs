@@ -142,8 +142,14 @@ fn update_batch(node: &Node, journal: &JournalWriter<'_>, plan: &mut Plan, batch
         .collect();
     let stock = match plan.site {
         _ if of_batch.iter().all(|one| matches!(one.monitored.stock, Stock::Item(_) | Stock::Portion(_))) => Vec::new(),
-        Some(site) => BatchHistory::read(*tx, index, (booking.member, batch), site, &plan.assessor.file.extent())?
-            .on_hand(node, *tx, index)?,
+        Some(site) => BatchHistory::read(
+            *tx,
+            index,
+            (booking.member, batch),
+            site,
+            (&plan.assessor.file.extent(), &plan.returned),
+        )?
+        .on_hand(node, *tx, index)?,
         None => counted::on_hand(node, *tx, index, (booking.member, batch), |_| Periods::always())?,
     };
     let stock = plan.assessor.assess(*tx, index, stock)?;

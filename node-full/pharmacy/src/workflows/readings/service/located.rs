@@ -1,28 +1,59 @@
 //! Finds the stock that was at a location during a log, wherever it is now.
 
-use super::{counted_history::BatchHistory, monitored::Monitored, periods::Periods};
+use super::{
+    counted_history::{BatchHistory, ReturnedStays},
+    monitored::Monitored,
+    periods::Periods,
+};
 use crate::domain::{
     medicines::service::links,
+    pack_history::{HistoryReader, has_loose_returns},
     stock::{
         counted::service::batch::Batch,
         inventory::service::book::{Location, StockBook},
     },
 };
+use medproof_basics::keyring::to_hex;
 use medproof_core::{
     header::UnixMillis,
-    identity::{MemberId, PackId},
+    identity::{Lot, MemberId, PackId},
 };
-use medproof_ledger::node::Node;
+use medproof_ledger::{items::CanonicalItem, node::Node};
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Lists the stock that has been at `site` since the log began, and the other counted stock of the same batches.
+/// Lists the stock that has been at `site` since the log began, and the other counted stock of the same batches. That
+/// includes the units that patients have brought back from its packs.
 pub(super) fn stock(
     node: &Node,
     book: &StockBook,
     (member, site): (MemberId, SiteId),
     extent: &Periods,
+) -> Result<(Vec<Monitored>, ReturnedStays), Problem> {
+    let mut returned = ReturnedStays::new();
+    let stock = trace(node, book, (member, site), (extent, &returned), &BTreeSet::new())?;
+    let mut lots = BTreeSet::new();
+    for monitored in &stock {
+        let Some(CanonicalItem::Pack(pack)) = monitored.item() else { continue };
+        if has_loose_returns(book.rows(), pack)? {
+            lots.extend(monitored.goods.iter().map(|goods| goods.lot.clone()));
+            for it in HistoryReader::new(&book.index()).read(pack)?.dispensings {
+                returned.insert(to_hex(&it.id.0), monitored.stays.within(0..it.head.time.0).collect());
+            }
+        }
+    }
+    let stock = if lots.is_empty() { stock } else { trace(node, book, (member, site), (extent, &returned), &lots)? };
+    Ok((stock, returned))
+}
+
+/// Follows the packs and the counted batches of `site`, and the counted batches with one of the numbers `lots`.
+fn trace(
+    node: &Node,
+    book: &StockBook,
+    (member, site): (MemberId, SiteId),
+    log @ (extent, _): (&Periods, &ReturnedStays),
+    lots: &BTreeSet<Lot>,
 ) -> Result<Vec<Monitored>, Problem> {
     let index = book.index();
     let location = Location::of_site(node, site);
@@ -34,9 +65,10 @@ pub(super) fn stock(
     let moved = book.days_since(node.local_day(since))?.into_iter().map(|(_, key, _)| key);
     let keys = book.totals()?.into_iter().map(|(key, _)| key).chain(moved);
     let mut stock = Vec::new();
-    for key in keys.filter(|key| key.location == location && !key.is_serialised).collect::<BTreeSet<_>>() {
-        let batch = Batch::find(&index, &key.product, &key.lot)?;
-        let history = BatchHistory::read(book.rows(), &index, (member, &batch), site, extent)?;
+    let counted = keys.filter(|key| !key.is_serialised && (key.location == location || lots.contains(&key.lot)));
+    for (product, lot) in counted.map(|key| (key.product, key.lot)).collect::<BTreeSet<_>>() {
+        let batch = Batch::find(&index, &product, &lot)?;
+        let history = BatchHistory::read(book.rows(), &index, (member, &batch), site, log)?;
         stock.extend(history.on_hand(node, book.rows(), &index)?);
         let products = links::products(&index, member, &batch.product)?;
         for departure in history.departures {

@@ -3,6 +3,7 @@
 use super::{
     MINUTE_MS,
     assessment::{Assessment, Assessor},
+    counted_history::ReturnedStays,
     file::{self, LoggerFile},
     ledger, located, named,
 };
@@ -41,6 +42,7 @@ pub(super) struct Plan {
     /// The monitored location, unless the request names items.
     pub(super) site: Option<SiteId>,
     pub(super) stock: Vec<Assessment>,
+    pub(super) returned: ReturnedStays,
     /// The question about an alarm, which the user must answer before the import.
     pub(super) question: Option<Problem>,
     /// The number of journal entries that the plan has seen.
@@ -90,7 +92,7 @@ impl Plan {
         let file =
             LoggerFile::new(mapped.log.map_err(|error| to_node_error(&error))?, &request.log, node.clock().now())?;
         let book = StockBook::open(node, member)?;
-        let monitored = match site {
+        let (monitored, returned) = match site {
             Some(_) if !scans.is_empty() => {
                 return Err(invalid::parameter("location").because("invalid.items-or-location"));
             }
@@ -98,7 +100,7 @@ impl Plan {
                 location::require_known(node, book.rows(), member, site)?;
                 located::stock(node, &book, (member, site), &file.extent())?
             }
-            None => named::stock(node, &book, member, scans)?,
+            None => (named::stock(node, &book, member, scans)?, ReturnedStays::new()),
         };
         let location = site.map(|site| Location::of_site(node, site));
         let mut assessor = Assessor::new(file, member, location, request.hold_unknown == Some(true));
@@ -118,6 +120,7 @@ impl Plan {
             assessor,
             site,
             stock,
+            returned,
             journal_count: Head::read(book.rows(), member)?.count,
             question: question.map(|error| to_node_error(&error).into()),
             unread_columns: unread.map(|column| column.name).collect(),
