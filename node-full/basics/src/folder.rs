@@ -57,6 +57,11 @@ impl DataFolder {
         self.0.join("anchor.mpanchor")
     }
 
+    /// Returns the file that marks a restored ledger whose continuous backup no longer runs.
+    pub fn backup_detached(&self) -> PathBuf {
+        self.0.join("backup.detached")
+    }
+
     /// Returns the folder of secret keys, which backups never include.
     pub fn keys(&self) -> PathBuf {
         self.0.join("keys")

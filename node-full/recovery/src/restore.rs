@@ -1,12 +1,12 @@
 //! The steps after a ledger is back in a data folder: the audit entry, and how its validator goes on.
 
-use crate::{contents::Contents, service::BackupService, settings::BackupSettings};
+use crate::{code::RecoveryCode, contents::Contents, service::BackupService, settings::BackupSettings};
 use medproof_basics::{
     clock::{Clock, FUTURE_TOLERANCE_MS},
     code::Code,
     config::Config,
     error::{NodeError, Result},
-    folder::DataFolder,
+    folder::{self, DataFolder},
     keyring::to_hex,
 };
 use medproof_core::{header::UnixMillis, leaf::Leaf};
@@ -58,8 +58,15 @@ pub fn finish_restore(data: &DataFolder) -> Result<(Contents, Option<ChainOutcom
             let _ = fs::remove_file(data.store());
         }
     })?;
-    if BackupSettings::load(data)?.is_none() && is_backup_synchronous(&ledger.view())? {
-        ledger.abandon_synchronous_backup()?;
+    if BackupSettings::load(data)?.is_none() {
+        let was_synchronous = is_backup_synchronous(&ledger.view())?;
+        // Only a node that has had a continuous backup has a recovery code.
+        if was_synchronous || RecoveryCode::path(data).exists() {
+            folder::write_private(&data.backup_detached(), &[])?;
+        }
+        if was_synchronous {
+            ledger.abandon_synchronous_backup()?;
+        }
     }
     recovery_key::restore(data, &ledger.view())?;
     lost::note_recovery(&ledger)?;

@@ -6,7 +6,11 @@ use medproof_basics::{
     folder::{self, DataFolder},
 };
 use serde::{Deserialize, Serialize};
-use std::{fs, num::NonZeroU32, path::PathBuf};
+use std::{
+    fs,
+    num::NonZeroU32,
+    path::{Path, PathBuf},
+};
 
 /// The settings of the continuous backup.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -39,13 +43,18 @@ impl BackupSettings {
     pub(crate) fn save(&self, data: &DataFolder) -> Result {
         let path = data.path().join(SETTINGS_FILE);
         let text = toml::to_string(self).map_err(|cause| NodeError::invalid_file(&path, cause))?;
-        folder::write_private(&path, format!("# Change this file with `medproof backup setup`.\n{text}").as_bytes())
+        folder::write_private(&path, format!("# Change this file with `medproof backup setup`.\n{text}").as_bytes())?;
+        remove_if_present(&data.backup_detached())
     }
 
     pub(crate) fn remove(data: &DataFolder) -> Result {
-        let path = data.path().join(SETTINGS_FILE);
-        if path.exists() { fs::remove_file(&path).map_err(|cause| NodeError::file(&path, &cause)) } else { Ok(()) }
+        remove_if_present(&data.path().join(SETTINGS_FILE))?;
+        remove_if_present(&data.backup_detached())
     }
+}
+
+fn remove_if_present(path: &Path) -> Result {
+    if path.exists() { fs::remove_file(path).map_err(|cause| NodeError::file(path, &cause)) } else { Ok(()) }
 }
 
 pub(crate) const SETTINGS_FILE: &str = "backup.toml";

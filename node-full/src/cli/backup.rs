@@ -115,6 +115,10 @@ fn complete_restore(context: &CommandContext, mut view: Value) -> Result<Command
     if let Some(chain) = &chain {
         lines.extend(recovery_report::chain_lines(context, chain)?);
     }
+    if context.folder.backup_detached().exists() {
+        let message = output.message(&(&NodeError::new(Code::NodeBackupDetached)).into());
+        lines.push(format!("{}\n  {}", message.title, message.next));
+    }
     if let Value::Object(fields) = &mut view {
         let problems = contents.key_problems.iter().map(|problem| output.view(&problem.into())).collect();
         fields.extend([

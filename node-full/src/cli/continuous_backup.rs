@@ -157,13 +157,15 @@ fn verify(context: &CommandContext, kit: Option<&Path>, arguments: &KitArgs) -> 
     fs::create_dir_all(data.path()).map_err(|cause| NodeError::file(data.path(), &cause))?;
     let scratch = TaskTempDir::new(data, REHEARSAL_TASK)?;
     let report = Replica::open(Staging::create(&DataFolder::new(scratch.file("node")), source, &code)?)?.rehearse()?;
-    let mut result = recovery_report::of_rehearsal(&context.output, &report);
-    if kit.is_none() {
-        // A backup that the node no longer writes to restores well, but without the node's newer work.
-        let mut warnings = backup_warnings(context)?;
-        warnings.retain(|warning| !warning.code.starts_with("node.standby."));
-        add_warnings(&mut result, &warnings);
-    }
+    // A backup that the node no longer writes to restores well, but without the node's newer work.
+    let mut warnings = backup_warnings(context)?;
+    warnings.retain(|warning| !warning.code.starts_with("node.standby."));
+    let in_use = BackupSettings::load(data).ok().flatten().map(|settings| settings.storage.url);
+    let other = in_use.filter(|url| !arguments.names_backup() && *url != report.location);
+    let is_current = other.is_none() && !warnings.iter().any(NodeWarning::is_failure);
+    let mut result = recovery_report::of_rehearsal(&context.output, &report, is_current);
+    result.lines.extend(other.map(|url| context.output.phrase("recovery.other-location", &[("path", &url)])));
+    add_warnings(&mut result, &warnings);
     Ok(result)
 }
 

@@ -124,6 +124,11 @@ impl KitArgs {
         })
     }
 
+    /// Returns true if the backup's place is given, and not taken from the kit.
+    pub(super) const fn names_backup(&self) -> bool {
+        self.from.is_some()
+    }
+
     /// Returns the code from the file or the environment, or else reads it from standard input.
     pub(super) fn code(&self, output: &Printer) -> Result<RecoveryCode> {
         if let Some(code) = self.given_code()? {

@@ -19,6 +19,7 @@ pub(super) fn of_takeover(context: &CommandContext, report: &RecoveryReport, nex
         lines.extend(loss_lines(output, &report.contents, report.complete_ms));
     }
     lines.extend(chain_lines(context, &report.chain)?);
+    lines.extend((report.completeness == Completeness::Copy).then(|| output.phrase("recovery.copy-in-use", &[])));
     lines.extend(["recovery.old-node", next].map(|key| output.phrase(key, &[])));
     let mut view = view(output, report);
     if let (ChainOutcome::Successor { .. }, Some(Value::Object(chain))) = (&report.chain, view.get_mut("chain")) {
@@ -28,9 +29,10 @@ pub(super) fn of_takeover(context: &CommandContext, report: &RecoveryReport, nex
     Ok(CommandOutput::lines(lines, view))
 }
 
-/// Describes a rehearsal. It fails on any damage, also if a recovery would get around it.
-pub(super) fn of_rehearsal(output: &Printer, report: &RecoveryReport) -> CommandOutput {
-    let has_passed = problems(report).next().is_none()
+/// Describes a rehearsal. It fails on any damage, also if a recovery would get around it, and unless the backup `is_current`.
+pub(super) fn of_rehearsal(output: &Printer, report: &RecoveryReport, is_current: bool) -> CommandOutput {
+    let has_passed = is_current
+        && problems(report).next().is_none()
         && !matches!(report.completeness, Completeness::Damaged | Completeness::Ended);
     let mut lines = vec![output.phrase(if has_passed { "recovery.verified" } else { "recovery.not-verified" }, &[])];
     lines.extend(findings(output, report));

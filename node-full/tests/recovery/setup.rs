@@ -59,6 +59,37 @@ fn a_backup_stops_claiming_completeness_before_the_node_stops_waiting_for_it() {
 }
 
 #[test]
+fn a_node_that_has_left_its_backup_behind_says_so() {
+    const VERIFY: &str = "backup verify --kit safe/kit --code-file code";
+    for (setup, way_out) in [(SETUP, "backup off"), (SYNCHRONOUS, "backup setup again --kit safe/new")] {
+        let mut hospital = Hospital::backed_up(setup);
+        hospital.node.json("backup once");
+        hospital.stop();
+        let restored = hospital.machine("restored");
+        copy_files(&hospital.node, &restored, &["keys", "genesis.bin", "config.toml"]);
+        assert!(restored.output("restore once").contains("not linked to its continuous backup"));
+        let process = run(&restored);
+        for line in ["doctor", VERIFY] {
+            let output = restored.call(line);
+            let text = String::from_utf8_lossy(&output.stdout);
+            assert!(!output.status.success() && text.contains("delete the old backup"), "{line}: {text}");
+        }
+        restored.json(way_out);
+        assert!(restored.call("doctor").status.success());
+        drop(process);
+
+        copy(&hospital.path("backup"), &hospital.path("off-site"));
+        copy(&hospital.path("safe/kit"), &hospital.path("off-site-kit"));
+        let new = hospital.machine("new");
+        let report = new.output("recover --kit off-site-kit --code-file code --from off-site --force");
+        // An asynchronous original never claims to be complete.
+        assert_eq!(report.contains("Delete the original backup"), setup == SYNCHRONOUS, "{report}");
+        let output = new.call(VERIFY);
+        assert!(!output.status.success() && String::from_utf8_lossy(&output.stdout).contains("lacks its newer work"));
+    }
+}
+
+#[test]
 fn setup_on_a_replaced_disk_starts_a_new_backup() {
     let mut hospital = Hospital::backed_up(SETUP);
     let node = hospital.node.clone();

@@ -71,7 +71,8 @@ impl BackupService {
     pub fn turn_off(&self, is_lost: bool, log: &AuditLog) -> Result {
         self.require_not_paused()?;
         let _held = lock(&self.maintenance);
-        if self.progress.settings().is_none() && !is_backup_synchronous(&self.node.view())? {
+        let is_detached = is_backup_synchronous(&self.node.view())? || self.node.folder().backup_detached().exists();
+        if self.progress.settings().is_none() && !is_detached {
             return Err(NodeError::new(Code::NodeBackupOff));
         }
         self.disconnect(is_lost)?;

@@ -26,6 +26,9 @@ pub(super) fn disk(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
 }
 
 pub(super) fn backup(input: &CheckInput<'_>) -> Result<Option<NodeError>> {
+    if input.folder.backup_detached().exists() {
+        return Err(NodeError::new(Code::NodeBackupDetached));
+    }
     let days = backup_age_ms(input)? / DAY_MS;
     Ok((days >= MAX_DAYS_WITHOUT_BACKUP).then(|| NodeError::new(Code::NodeBackupOld).with("count", days)))
 }
