@@ -606,6 +606,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
             || matches!(
                 call.route,
                 "/v1/goods-in/{number}/correct"
+                    | "/v1/stock/prices/correct"
                     | "/v1/dispensings/correct"
                     | "/v1/stock/value/close"
                     | "/v1/stock/convert"

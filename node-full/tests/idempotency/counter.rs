@@ -25,6 +25,7 @@ pub(super) async fn requests(server: &TestNode, token: &str) -> Vec<TestRequest>
         ),
         json_request("/v1/settings", "", json!({ "prescription_days": 3 })),
         json_request("/v1/stock/prices", "", json!({ "product": GTIN, "price": "2.50" })),
+        json_request("/v1/stock/prices/correct", "", json!({ "product": GTIN, "price": "2.60" })),
         json_request("/v1/stock/costs", "", json!({ "product": GTIN, "price": "2.00" })),
         json_request("/v1/stock/value/close", "", json!({ "month": "2020-01" })),
         json_request("/v1/stock/controlled", "", json!({ "product": GTIN, "is_controlled": true })),
