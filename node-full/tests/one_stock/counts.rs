@@ -334,3 +334,85 @@ async fn a_count_that_an_earlier_release_approved_is_not_repeated_by_a_correctio
     staff.post("/v1/stock/reverse", json!({ "entry": lost["entries"][0]["number"], "reason": "Typo" })).await;
     assert_eq!(staff.amounts().await, "0 500 0 0 500 0");
 }
+
+const COUNT: &str = "/v1/stocktakes/1/count";
+
+async fn approve(staff: Staff<'_>) {
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+}
+
+fn add(quantity: u32) -> Value {
+    json!({ "batches": [with(line("A1", quantity), "add", true)] })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_movement_between_two_parts_of_a_count_is_deducted_once() {
+    // The two packs leave the first shelf or the second. In the last case, another one is missing.
+    for (second, is_accepted) in [(8, true), (6, true), (5, false)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        stock_up(staff, 20).await;
+        staff.post("/v1/stocktakes", json!({})).await;
+        staff.post(COUNT, add(12)).await;
+        staff.post(DISPENSE, request(&staff.patient().await, &gtin(1), packs(2))).await;
+        assert_eq!(staff.send(COUNT, &add(second)).await.status.is_success(), is_accepted);
+        if !is_accepted {
+            staff.post(COUNT, json!({ "batches": [line("A1", 17)] })).await;
+        }
+        approve(staff).await;
+        assert_eq!(staff.balanced_units(&gtin(1)).await, if is_accepted { 180 } else { 170 }, "{second}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_count_that_is_asked_for_again_does_not_add_to_the_void_one() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 20).await;
+    let late = as_of_now(&node, "/v1/goods-in");
+    staff.post("/v1/stocktakes", json!({})).await;
+    staff.post(COUNT, add(23)).await;
+    staff.post(&late, json!({ "lines": [{ "code": batch_code(&gtin(1), "B2"), "quantity": 3 }] })).await;
+    assert_eq!(staff.get("/v1/stocktakes/1").await["differences"][0]["kind"], "not-counted");
+    staff.post(COUNT, add(20)).await;
+    approve(staff).await;
+    assert_eq!(staff.balanced_units(&gtin(1)).await, 230);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_scan_of_a_returned_box_asks_for_its_quantity() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 2).await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    staff.receive(json!([{ "code": code }])).await;
+    let given = staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await;
+    staff.post(&format!("{DISPENSE}/return"), json!({ "dispensing": given["id"], "code": code })).await;
+    staff.post("/v1/stocktakes", json!({})).await;
+    for is_released in [false, true] {
+        if is_released {
+            let hold = &staff.get("/v1/stock/quarantine").await["holds"][0]["id"];
+            let release = format!("/v1/stock/holds/{}/release", hold.as_str().unwrap());
+            staff.post(&release, json!({ "reason": "Sealed" })).await;
+        }
+        let result = staff.send(COUNT, &json!({ "scans": [code] })).await.json();
+        assert_eq!(result["packs_scanned"], 0);
+        assert!(result["rejected"][0].to_string().contains("booked by quantity"), "{result}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn held_units_stay_held_if_they_turn_up_in_a_scanned_box() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 1).await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    staff.receive(json!([{ "code": code }])).await;
+    staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code, "amount": 6 })).await;
+    staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [line("A1", 1)] })).await;
+    staff.post("/v1/stocktakes", json!({})).await;
+    let batch = with(line("A1", 0), "loose_units", 7);
+    staff.post(COUNT, json!({ "batches": [batch], "opened": [{ "code": code, "left": 7 }] })).await;
+    approve(staff).await;
+    assert_eq!(on_hand_and_usable(staff).await, [14, 4]);
+}

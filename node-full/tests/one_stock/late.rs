@@ -164,6 +164,23 @@ async fn the_difference_in_an_opened_pack_is_booked_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_opened_pack_is_counted_again_if_an_undo_explains_only_part_of_its_difference() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let code = &staff.receive_boxes(1, "Examplol", 1).await[0];
+    let given =
+        staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code, "quantity": units(3) })).await;
+    staff.post("/v1/stocktakes", json!({})).await;
+    let count = || staff.post("/v1/stocktakes/1/count", json!({ "opened": [{ "code": code, "left": 8 }] }));
+    count().await;
+    staff.post("/v1/dispensings/undo", json!({ "dispensing": given["id"], "code": code })).await;
+    staff.refusal("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    count().await;
+    staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
+    assert_eq!(staff.balanced_units(&trace_code(1, 0).0).await, 8);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn undoing_a_late_entry_restores_the_loss_that_it_explained() {
     for is_approved in [true, false] {
         let node = TestNode::region(&unlimited()).await;

@@ -202,6 +202,13 @@ test("two people count one medicine, with loose units and an opened box", async 
   await scan(page, traceCode(51));
   await row(page, traceCode(51)).getByText("Not counted").waitFor();
   await scan(page, traceCode(2));
+  for (const left of [20, 24]) {
+    await act(page, traceCode(2), "Not full?");
+    await page.getByRole("dialog").getByLabel("Left in the pack").fill(String(left));
+    await page.keyboard.press("Enter");
+    await row(page, /Contents differ.*4 capsules short/).waitFor({ state: left === 20 ? "visible" : "detached" });
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+  }
   await fill(page, { "Left in pack 0000000000001": 17 });
   await page.keyboard.press("Enter");
   await row(page, /Contents differ.*1 capsule short/).waitFor();

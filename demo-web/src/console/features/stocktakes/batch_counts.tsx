@@ -66,7 +66,9 @@ export function BatchCounts(props: CountsProps): ReactNode {
   const { report, drafts, setDrafts } = props;
   const t = useMessages(MESSAGES);
   const common = useMessages(COMMON);
-  const batches = report.differences.filter(({ kind }) => kind === "not-counted" || kind === "quantity");
+  const batches = report.differences.filter(
+    ({ kind, serial }) => !serial && (kind === "not-counted" || kind === "quantity"),
+  );
   const nameOf = useMedicineNames(batches.map(({ product }) => product));
   const [isAdding, setAdding] = useState(false);
   const sendCount = useSendCount(props);

@@ -120,6 +120,8 @@ export const MESSAGES = defineMessages({
   enterCount: ["Enter the quantity, or 0", "请填写实盘数量，没有实物填 0"],
   openedTitle: ["What is left in opened packs?", "清点已拆零药品"],
   left: ["Left in the pack", "盒内余量"],
+  notFull: ["Not full?", "不满盒？"],
+  leftHint: ["Count the tablets, ampoules or other units.", "按最小单位（片、粒、支等）清点。"],
   leftIn: ["Left in pack {serial}", "{serial} 的盒内余量"],
   approveOpened: [
     "Nobody has counted what is left in {count} opened pack.|Nobody has counted what is left in {count} opened packs.",

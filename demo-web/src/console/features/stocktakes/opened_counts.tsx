@@ -26,7 +26,8 @@ export function OpenedCounts(props: CountsProps): ReactNode {
   const packs: Opened[] = [
     ...opened,
     ...differences
-      .filter(({ kind }) => kind === "contents")
+      .filter(({ kind, serial }) => kind === "contents" || (kind === "not-counted" && serial))
+      .filter((pack) => !opened.some((other) => draftKey(other) === draftKey(pack)))
       .map((pack) => ({ ...pack, quantity: pack.booked_quantity })),
   ];
   const nameOf = useMedicineNames(packs.map(({ product }) => product));

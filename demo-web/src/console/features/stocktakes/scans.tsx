@@ -1,7 +1,7 @@
 // Scans for a stocktake. Each goes to the node at once, so that several people can count together.
 
 import type { Reading } from "@medproof/verify";
-import { Alert, Button, Card, Flex } from "antd";
+import { Alert, Button, Card, Flex, Form, InputNumber } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import { printable } from "@medproof/verify/ui/printable.js";
 import type { Answered } from "../../../shared/hospital/node.js";
@@ -11,6 +11,7 @@ import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";
 import { describeError } from "../../components/error_alert.js";
 import { CodeInput } from "../../components/fields.js";
+import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -33,6 +34,8 @@ interface Scan {
 export interface Scans {
   scans: Scan[];
   hasUnsaved: boolean;
+  /** Saves what is left in a scanned pack. */
+  countContents: (code: string, left: number) => Promise<void>;
   add: (code: string) => void;
   retry: () => void;
 }
@@ -68,7 +71,17 @@ export function useScans(number: string): Scans {
       enqueue({ id, code, status: "sending" });
     }
   };
-  return { scans, add, retry, hasUnsaved: scans.some(({ status }) => status === "sending" || status === "unsent") };
+  const countContents = async (code: string, left: number): Promise<void> => {
+    const opened = [{ code: await normaliseCode(code), left }];
+    await body(api.POST("/v1/stocktakes/{number}/count", { params: { path: { number } }, body: { opened } }));
+  };
+  return {
+    scans,
+    add,
+    retry,
+    countContents,
+    hasUnsaved: scans.some(({ status }) => status === "sending" || status === "unsent"),
+  };
 }
 
 async function send(number: string, { id, code }: Scan): Promise<Scan> {
@@ -97,14 +110,24 @@ function printedNumber({ sscc, serial, products: [product = ""] }: Reading): str
 }
 
 /** The field for codes, and the result of each scan. The results stay when somebody closes the stocktake. */
-export function ScanCard({ scans: { scans, add, retry }, isOpen }: { scans: Scans; isOpen: boolean }): ReactNode {
+export function ScanCard(props: { scans: Scans; isOpen: boolean }): ReactNode {
+  const {
+    scans: { scans, add, retry, countContents },
+    isOpen,
+  } = props;
+  const [opened, setOpened] = useState<Scan>();
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const nameOf = useMedicineNames(scans.flatMap(({ product }) => product ?? []));
   const unsent = scans.filter(({ status }) => status === "unsent").length;
-  const result = ({ status, problem = "", error }: Scan): ReactNode => (
+  const result = (scan: Scan): ReactNode => (
     <>
-      <StatusTag tone={TONES[status]}>{t(status)}</StatusTag>{" "}
-      {error ? describeError(error, language).title : printable(problem)}
+      <StatusTag tone={TONES[scan.status]}>{t(scan.status)}</StatusTag>{" "}
+      {scan.error ? describeError(scan.error, language).title : printable(scan.problem ?? "")}
+      {isOpen && scan.product && (scan.status === "counted" || scan.status === "repeated") && (
+        <Button type="link" size="small" onClick={() => setOpened(scan)}>
+          {t("notFull")}
+        </Button>
+      )}
     </>
   );
   return (
@@ -138,6 +161,18 @@ export function ScanCard({ scans: { scans, add, retry }, isOpen }: { scans: Scan
           )}
         </div>
       </Flex>
+      {opened && (
+        <FormDialog<{ left: number }>
+          title={t("leftIn", { serial: printable(opened.label ?? opened.code) })}
+          success={t("saved")}
+          onSubmit={({ left }) => countContents(opened.code, left)}
+          onClose={() => setOpened(undefined)}
+        >
+          <Form.Item name="left" label={t("left")} extra={t("leftHint")} rules={[{ required: true }]}>
+            <InputNumber<number> min={0} precision={0} controls={false} />
+          </Form.Item>
+        </FormDialog>
+      )}
     </Card>
   );
 }

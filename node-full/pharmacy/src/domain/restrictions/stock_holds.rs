@@ -187,9 +187,23 @@ pub(crate) fn box_name(pack: &PackId) -> (String, String) {
 /// Finds a hold that was placed by scanning this counted box.
 pub(crate) fn on_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<StoredHold>> {
     let name = Some(box_name(pack));
-    for product in links::products(index, member, &pack.product)? {
+    find(index, (member, &pack.product), |hold| hold.pack == name)
+}
+
+/// Finds a hold on units that a patient has brought back in this box.
+pub(crate) fn on_returned_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<StoredHold>> {
+    let name = Some(box_name(pack));
+    find(index, (member, &pack.product), |hold| hold.returned_box == name)
+}
+
+fn find(
+    index: &LedgerIndex<'_>,
+    (member, product): (MemberId, &ProductCode),
+    is_wanted: impl Fn(&StoredHold) -> bool,
+) -> Result<Option<StoredHold>> {
+    for product in links::products(index, member, product)? {
         for hold in HOLDS.under(index.view(), &(member, product)).values() {
-            if hold.as_ref().map_or(true, |hold| hold.pack == name) {
+            if hold.as_ref().map_or(true, &is_wanted) {
                 return hold.map(Some);
             }
         }

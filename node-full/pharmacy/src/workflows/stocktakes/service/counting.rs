@@ -1,17 +1,20 @@
 //! Adds scans and counted quantities to an open stocktake.
 
 use super::{
-    StocktakeId, journal_site, require_open,
+    StocktakeId,
+    differences::{self, Counts},
+    journal_site, require_open,
     storage::{BATCHES, Count, SCANS, SCOPE, Scan},
 };
 use crate::{
     domain::{
+        restrictions::stock_holds,
         scanned,
         stock::{
             counted::{
                 service::{
                     batch::{Batch, LineStock},
-                    journal,
+                    journal, returned_boxes,
                     scan::{batches_of_box, unrecorded_pack},
                     surplus::possible_rest,
                 },
@@ -81,7 +84,7 @@ pub fn add(
             let key = (id, pack.clone());
             let earlier = SCANS.get(tx, &key)?;
             new += u64::from(earlier.is_none());
-            let counted = earlier.as_ref().map_or(Ok(None), |it| super::differences::contents(&book, id, pack, it))?;
+            let counted = earlier.as_ref().map_or(Ok(None), |it| differences::contents(&book, id, pack, it))?;
             // A pack can be moved only with its case, so remember the case even if the pack is scanned again by itself.
             let contents = contents.get(pack).copied().or(counted);
             let sscc = sscc.map(|sscc| sscc.digits()).or_else(|| earlier?.sscc);
@@ -120,7 +123,11 @@ impl ScannedPacks {
         }
         match scanned::subject(index, scan)? {
             ItemReference::Pack(pack) => {
-                self.packs.entry(index.canonical_pack(&pack)?.unwrap_or(pack)).or_default();
+                let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
+                if is_counted_stock(index, member, &pack)? {
+                    return Err(invalid::parameter("scans").because("invalid.count-returned"));
+                }
+                self.packs.entry(pack).or_default();
                 self.total += 1;
             }
             ItemReference::Unit(sscc) => {
@@ -134,6 +141,15 @@ impl ScannedPacks {
         }
         Ok(())
     }
+}
+
+/// Returns true if the ledger has the pack as dispensed, while its box holds counted units, such as a patient's return.
+fn is_counted_stock(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool, Problem> {
+    if EffectiveState::of(index, pack)?.is_none_or(|state| state.standing != StockStatus::Dispensed) {
+        return Ok(false);
+    }
+    Ok(returned_boxes::available(index, member, pack, None)?.is_some()
+        || stock_holds::on_returned_box(index, member, pack)?.is_some())
 }
 
 /// Lists the packs in an unopened case or pallet, without those that were reported stolen from it.
@@ -179,6 +195,9 @@ fn count_batches(
 ) -> Result<bool, Problem> {
     let (index, staff) = (book.index(), &call.caller.subject);
     let (mut seen, mut is_replaced) = (BTreeSet::new(), false);
+    let is_adding = batches.iter().any(|batch| batch.add);
+    let corrected =
+        if is_adding { differences::counts(node, tx, (&index, id), stocktake.ward)? } else { Counts::new() };
     let mut count = |counted: &BatchCount| -> Result<(), Problem> {
         let site = journal_site(node, stocktake.ward).ok_or_else(|| invalid::parameter("batches"))?;
         let name = BatchName { code: None, product: Some(&counted.product), lot: Some(&counted.lot) };
@@ -198,21 +217,24 @@ fn count_batches(
         let found = units_found(counted, stock)?;
         let earlier = earlier.filter(|count| count.found.is_some());
         stocktake.batches_counted += u64::from(earlier.is_none());
-        let mut count = match earlier {
-            Some(earlier) if call.id != Digest::ZERO && earlier.request == call.id.0 => earlier,
-            Some(earlier) if counted.add => Count { found: earlier.found.map(|sum| sum + found), ..earlier },
-            earlier => {
-                is_replaced |=
-                    earlier.is_some_and(|it| it.found != Some(found) && it.counted_by.iter().any(|by| by != staff));
-                let journal_position = journal::Head::read(book.rows(), id.member)?.count;
-                Count {
-                    booked: stock.units,
-                    journal_position,
-                    time_ms: node.clock().now().0,
-                    found: Some(found),
-                    is_in_units: true,
-                    ..Count::default()
-                }
+        let present = Count {
+            booked: stock.units,
+            journal_position: journal::Head::read(book.rows(), id.member)?.count,
+            time_ms: node.clock().now().0,
+            found: Some(found),
+            is_in_units: true,
+            ..Count::default()
+        };
+        // A correction can make the earlier count void, and the report then asks for the whole batch.
+        let valid = corrected.get(&(batch.product, batch.lot)).map(|it| &it.0).filter(|it| it.found.is_some());
+        let mut count = match (earlier, valid) {
+            (Some(earlier), _) if call.id != Digest::ZERO && earlier.request == call.id.0 => earlier,
+            (Some(earlier), Some(valid)) if counted.add => sum(earlier, valid.booked, present)
+                .ok_or_else(|| invalid::value("lot", &counted.lot, "invalid.count-moved"))?,
+            (earlier, _) => {
+                is_replaced |= !counted.add
+                    && earlier.is_some_and(|it| it.found != Some(found) && it.counted_by.iter().any(|by| by != staff));
+                present
             }
         };
         count.request = call.id.0;
@@ -224,6 +246,17 @@ fn count_batches(
         .enumerate()
         .try_for_each(|(item, batch)| count(batch).map_err(|problem| problem.extra("item", item)))?;
     Ok(is_replaced)
+}
+
+/// Adds two partial counts. `booked` is the quantity in the books at the first, with all corrections since.
+///
+/// Nobody knows which part a movement between them has changed. Then only a sum that agrees with the books is accepted.
+fn sum(first: Count, booked: u64, second: Count) -> Option<Count> {
+    let found = first.found? + second.found?;
+    if booked == second.booked || found == booked {
+        return Some(Count { found: Some(found), ..first });
+    }
+    (found == second.booked).then_some(Count { found: Some(found), counted_by: first.counted_by, ..second })
 }
 
 /// Converts a count to base units. A count of packs alone includes the opened one, with what the books have in it.

@@ -160,15 +160,18 @@ pub(super) fn find(
             Some((booked, found)) if booked != found => {
                 differences.push(of_contents(&book.index(), id.member, &pack, (booked, found))?);
             }
-            // A correction has made its count void, and the difference that it showed must not be lost with it.
-            None if scan.contents.is_some_and(|(booked, found)| booked != found) => {
-                let booked = book.pack(&pack)?.filter(|it| it.is_on_hand() && it.location == location);
+            // A correction has made its count void. Unless it explains the difference, that must not be lost with it.
+            None => {
+                let found = scan.contents.filter(|(booked, found)| booked != found).map(|(_, found)| found);
+                let booked = book.pack(&pack)?.filter(|it| {
+                    it.is_on_hand() && it.location == location && found.is_some_and(|found| found != it.units)
+                });
                 differences.extend(
                     booked
                         .map(|it| Difference { found: 0, ..of_pack(DifferenceKind::NotCounted, &pack, Some(&it.lot)) }),
                 );
             }
-            _ => {}
+            Some(_) => {}
         }
         let difference = match book.pack(&pack)? {
             Some(booked) if booked.changed >= scan.position || matches!(scan.contents, Some((0, _))) => continue,
@@ -221,11 +224,11 @@ pub(super) fn note_counts(
 }
 
 /// The counts, each with the cancellations that it does not explain.
-type Counts = BTreeMap<(ProductCode, Lot), (Count, PackContents, Unexplained)>;
+pub(super) type Counts = BTreeMap<(ProductCode, Lot), (Count, PackContents, Unexplained)>;
 
 /// Reads the counts in base units. The booked quantity includes what has corrected the books since: the correction of
 /// an earlier entry, or an adjustment such as one for dispensing more than they had.
-fn counts(
+pub(super) fn counts(
     node: &Node,
     rows: &impl Readable,
     (index, id): (&LedgerIndex<'_>, StocktakeId),

@@ -66,7 +66,8 @@ impl JournalWriter<'_> {
             &key,
             &Surplus { line, units: signed(units), explained: 0, mark, size: history.full },
         )?;
-        Ok(returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?)
+        returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?;
+        self.hold_found(&batch.product)
     }
 }
 
