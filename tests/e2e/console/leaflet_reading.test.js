@@ -7,7 +7,7 @@ import { expect } from "../expect.js";
 import { startLiar } from "../liar.js";
 import { newLot, newMedicine, newWearer, recall } from "../staff.js";
 import { scanFor, wristband } from "./bedside.js";
-import { checkScreen, click, goTo, openConsole, row, scan, shows, staffToken } from "./driver.js";
+import { checkScreen, click, goTo, loaded, openConsole, row, scan, shows, staffToken } from "./driver.js";
 import { startEmpty } from "./empty_node.js";
 import { closeReader, nextMedicine, publish, readerText } from "./leaflet_setup.js";
 
@@ -119,6 +119,9 @@ test("the lying node's cases with one node get their expected answers", async (t
   for (const locale of new Set(cases.map(({ language }) => language))) {
     const page = await openConsole(t, browser, own, token, { locale });
     await page.route("**/anchor.mpanchor", (route) => route.fulfill({ body: Buffer.from(liar.anchor, "base64") }));
+    // A page reads its anchor only once.
+    await page.reload();
+    await loaded(page);
     for (const {
       nodes: [behaviour],
       product,
