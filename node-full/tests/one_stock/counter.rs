@@ -291,3 +291,24 @@ async fn a_return_from_a_traced_box_leaves_the_other_boxes_dispensable() {
     staff.post("/v1/dispensings", request(2)).await;
     assert_eq!((staff.balanced_units(&product).await, staff.units(&product, "usable").await), (14, 10));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_move_never_raises_the_running_total_of_the_stock_card() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (product, code) = (gtin(1), pack_code(&gtin(1), "L1", "A"));
+    staff.receive(json!([{ "code": code, "medicine": tablets("Examplol") }])).await;
+    let mut sites = Vec::new();
+    for name in ["ICU", "Surgery"] {
+        sites.push(staff.post("/v1/wards", json!({ "name": name })).await["wards"][sites.len()]["site"].clone());
+    }
+    for ward in [1, 0, 1] {
+        staff.post(&format!("/v1/packs/ward-issue?site={}", sites[ward]), json!([code])).await;
+    }
+    let mut totals = Vec::new();
+    for offset in 0..7 {
+        let card = staff.get(&format!("/v1/stock/card?product={product}&most=1&offset={offset}")).await;
+        totals.push(card["entries"][0]["balance"]["value"].as_i64().unwrap());
+    }
+    assert_eq!(totals, [10, 0, 10, 0, 10, 0, 10]);
+}

@@ -66,7 +66,7 @@ pub fn read(
     Ok(StockCard { entries: page.of(movements).map(|(_, entry)| entry).collect(), next })
 }
 
-/// Lists the newest movements. Under each code, it stops after the one for which `is_last` is true, given their number.
+/// Lists the newest movements. Under each code, it stops after the event for which `is_last` is true, given their number.
 pub(super) fn movements(
     book: &StockBook,
     member: MemberId,
@@ -81,20 +81,26 @@ pub(super) fn movements(
             units.push(contents);
             *balances.entry(line(&key, contents)).or_default() += signed(on_hand);
         }
-        let mut shown = 0;
+        let (mut shown, mut last) = (0, None);
         for row in book.card(&code).filter(|row| row.as_ref().map_or(true, |row| is_listed(&row.key.lot))) {
             let row = row?;
+            if last.is_some_and(|last| last != event(&row)) {
+                break;
+            }
             let origin = origin(book, member, &row)?;
             shown += usize::from(origin.is_some());
             units.push(book.contents(&row.key)?);
-            let is_done = origin.is_some() && is_last(shown, &row);
-            rows.push((row, origin));
-            if is_done {
-                break;
+            if origin.is_some() && is_last(shown, &row) {
+                last = Some(event(&row));
             }
+            rows.push((row, origin));
         }
     }
     rows.sort_by_key(|(row, _)| Reverse(row.time));
+    // Goods leave before they arrive, so that a move never raises the running total.
+    for rows in rows.chunk_by_mut(|(one, _), (other, _)| event(one) == event(other)) {
+        rows.sort_by_key(|(row, _)| row.movements.packs.net() < 0);
+    }
     let has_one_unit = units.iter().all(|contents| Some(contents.unit) == units.first().map(|first| first.unit));
     let has_one_size = units.iter().all(|contents| Some(contents) == units.first());
     let mut total: i64 = balances.values().sum();
@@ -130,6 +136,11 @@ pub(super) fn movements(
         entries.push((row, entry));
     }
     Ok(entries)
+}
+
+/// Identifies the event or journal entry of a row.
+const fn event(row: &CardRow) -> (bool, u64) {
+    (row.key.is_serialised, row.position)
 }
 
 /// Returns true for counted goods that are written off, sent away or taken back from a customer.
