@@ -445,3 +445,17 @@ fn a_typed_code_names_the_batches_that_a_slip_would_hide_and_a_serials_own_recal
     scene.put(&entry(SafetyScope::Serial(Serial::new("S1").unwrap(), None), false), SafetyStatus::Active);
     assert!(lines(&mut scene, false).contains("Do not take this pack.A recall names the serial"));
 }
+
+#[test]
+fn a_barcode_warns_of_a_batch_that_expired_early_until_its_printed_date() {
+    let printed = Day::from_date(2035, 1, 31).unwrap();
+    let mut scene = Scene::new();
+    let mut shortened = SafetyEntry { released_expiry: Some(printed), ..entry(SafetyScope::Lot(lot("K15")), true) };
+    shortened.key.measure = SafetyMeasure::Expiry(Day(1));
+    scene.put(&shortened, SafetyStatus::Active);
+    let (answer, _) = scene.check(&gtin(1), None, Network::Honest);
+    assert!(answer.tone == Tone::Warn && answer.lines.concat().contains("Expired early: Batch"), "{answer:?}");
+    scene.put(&SafetyEntry { released_expiry: Some(Day(1)), ..recall(1, "K15") }, SafetyStatus::Active);
+    let (answer, _) = scene.check(&gtin(1), None, Network::Honest);
+    assert!(answer.tone == Tone::Warn && !answer.lines.concat().contains("since expired"), "{answer:?}");
+}

@@ -5,6 +5,7 @@ use crate::ledger::{
     register_product, release_lot,
 };
 use medproof_core::{
+    identity::Day,
     info::ProductInfo,
     leaf::{
         Leaf, LeafPathBuilder, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice,
@@ -18,8 +19,9 @@ use medproof_core::{
 use medproof_rules::{
     RecallReports,
     body::{
-        Act, HoldReason, ListName, ListPrune, ListSweep, LotHold, LotReport, LotRestriction, NoticeEnd, NoticeSet,
-        ProductAlias, ProductLift, ProductRestriction, RecallDepth, RecallReason, RulesVersion, Severity, approval_of,
+        Act, HoldReason, ListName, ListPrune, ListSweep, LotCorrection, LotHold, LotReport, LotRestriction, NoticeEnd,
+        NoticeSet, ProductAlias, ProductLift, ProductRestriction, RecallDepth, RecallReason, RulesVersion, Severity,
+        approval_of,
     },
 };
 use std::{collections::BTreeSet, ops::Range};
@@ -332,4 +334,27 @@ fn a_product_gets_its_registered_names_or_else_those_of_a_letter() {
     ledger.pass_days(7 * 366);
     ledger.apply_ok(CLINIC, prune(keys.to_vec()));
     assert_eq!((listed(&ledger).len(), directory(&ledger).leaves), (0, 0));
+}
+
+#[test]
+fn a_lot_is_listed_with_its_printed_date_while_that_is_shortened_for_quality() {
+    let mut ledger = activated(TestLedger::stocked(&[]));
+    let Some(Leaf::Lot(lot)) = ledger.leaf(ledger.paths().lot(&product(1), &lot_name("L1"))) else { panic!("none") };
+    let mut previous = lot.expiry;
+    let (printed, mistake, quality) = (Day(previous.0 - 1), HoldReason::Mistake, HoldReason::Quality);
+    for (days_early, reason) in [(0, mistake), (100, quality), (200, mistake), (50, quality), (0, mistake)] {
+        let expiry = Day(printed.0 - days_early);
+        let correction = LotCorrection { product: product(1), lot: lot_name("L1"), previous, expiry, reason };
+        ledger.apply_ok(REGULATOR, Act::LotCorrect(correction));
+        previous = expiry;
+        let active = Vec::from_iter(entries(&ledger).into_iter().filter(|it| it.status == Active));
+        let found = Vec::from_iter(active.iter().map(|it| (it.key.measure, it.released_expiry)));
+        assert_eq!(found, Vec::from_iter((days_early > 0).then_some((SafetyMeasure::Expiry(expiry), Some(printed)))));
+        for entry in active {
+            assert_eq!(ledger.refusal_code(REGULATOR, end(vec![entry.key], true)), "rules.safety.state");
+            let mut recalled = ledger.clone();
+            recalled.apply_ok(HOSPITAL, set(reports(1..2), RecallReason::Quality));
+            assert!(entries(&recalled).iter().all(|it| it.released_expiry == Some(printed)));
+        }
+    }
 }

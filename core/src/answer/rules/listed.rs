@@ -34,7 +34,9 @@ pub(super) fn add_possible(situation: &Situation<'_>, decision: &mut Decision) {
         };
         // Expired packs must not be used anyway.
         if last_day.is_none_or(|day| situation.now_ms < Day(day).end_ms()) {
-            warning.add(title(kind_of(&entry.key)).with("value", Argument::Message(describe(&entry.key.scope))));
+            let is_expiry = matches!(entry.key.measure, SafetyMeasure::Expiry(_));
+            let code = if is_expiry { "answer.listed.expired" } else { kind_of(&entry.key) };
+            warning.add(title(code).with("value", Argument::Message(describe(&entry.key.scope))));
         }
     }
     if warning.lines.len() > count && decision.tone != Tone::Bad {

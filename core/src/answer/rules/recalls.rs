@@ -8,6 +8,7 @@ use crate::{
         situation::{Outcome, Situation},
     },
     identity::Day,
+    leaf::{SafetyEntry, SafetyScope},
     recalls::{KnownRecall, RecallOrder},
     verdict::{Purpose, codes},
 };
@@ -99,11 +100,16 @@ pub(super) fn require_list(situation: &Situation<'_>, outcome: &Outcome, decisio
 /// Returns the current and the expired batches that may be the item's, each under its most serious measure.
 fn other_batches<'a>(situation: &'a Situation<'_>) -> (Vec<RecallMessages<'a>>, Vec<RecallMessages<'a>>) {
     let all = &situation.recalls;
+    // A shortened date is not the one on the packs.
+    let printed = |recall: &KnownRecall, day| {
+        let is_its = |it: &&SafetyEntry| matches!(&it.key.scope, SafetyScope::Lot(lot) if recall.lot.as_deref() == Some(lot.as_str()));
+        situation.facts.possible_notices().filter(is_its).filter_map(|it| it.released_expiry).fold(day, Day::max)
+    };
     let mut current = Vec::new();
     let mut expired = Vec::new();
     for recall in all.iter().filter(|recall| !situation.is_covered_by(recall)) {
         // Expired packs must not be used anyway. Otherwise one old recall would mark the product forever.
-        let is_expired = recall.expiry_day.is_some_and(|day| situation.now_ms >= Day(day).end_ms())
+        let is_expired = recall.expiry_day.is_some_and(|day| situation.now_ms >= printed(recall, Day(day)).end_ms())
             && !recall.lot.as_ref().is_some_and(|lot| situation.resembles(lot));
         if !all.iter().any(|other| other.lot == recall.lot && other.measure() < recall.measure()) {
             if is_expired { &mut expired } else { &mut current }.push(RecallMessages::from(recall));

@@ -9,8 +9,11 @@ use crate::{
 };
 use medproof_core::{
     header::UnixMillis,
-    identity::Day,
-    leaf::{Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyScope, SafetySlice, SafetyStatus},
+    identity::{Day, Lot, ProductCode},
+    leaf::{
+        Leaf, SafetyDirectory, SafetyEntry, SafetyKey, SafetyMeasure, SafetyScope, SafetySlice, SafetySource,
+        SafetyStatus,
+    },
     state::Path,
 };
 
@@ -70,6 +73,17 @@ pub(super) fn update(
     status: SafetyStatus,
     details: NoticeDetails,
 ) -> Result<(), ExecutionError> {
+    let expiry = expiry(context, key)?;
+    update_with_expiry(context, key, (status, details), expiry)
+}
+
+/// Like [`update`], for goods with this result of [`expiry`].
+pub(super) fn update_with_expiry(
+    context: &mut ExecutionContext<'_, '_>,
+    key: &SafetyKey,
+    (status, details): (SafetyStatus, NoticeDetails),
+    (expiry, is_released): (Day, bool),
+) -> Result<(), ExecutionError> {
     let before = find(context, key)?;
     // A regulator leaves the supporters listed, so that their nodes can tell its decision from a withdrawal.
     if status == SafetyStatus::Active && before.as_ref().is_some_and(|it| it.status != status) {
@@ -79,7 +93,6 @@ pub(super) fn update(
         !matches!((it.status, status), (SafetyStatus::Lifted | SafetyStatus::Exempt, SafetyStatus::Active))
     });
     let NoticeDetails { severity, causes } = details.with(continued.map(NoticeDetails::of).unwrap_or_default());
-    let (expiry, is_released) = expiry(context, key)?;
     let is_reliable = is_released && causes >> RecallReason::Falsified as u8 & 1 == 0;
     let released_expiry = is_released.then_some(expiry);
     let order = find_order(context, key)?;
@@ -122,13 +135,30 @@ pub(super) fn directory(context: &mut ExecutionContext<'_, '_>) -> Result<Safety
     Ok(context.safety_directory_at(&path)?.ok_or(ReadError::Tree(path))?)
 }
 
+/// Returns the key that says that a lot expires on `day`, earlier than its packs state.
+pub(super) fn shortening(product: &ProductCode, lot: &Lot, day: Day) -> SafetyKey {
+    let (scope, measure) = (SafetyScope::Lot(lot.clone()), SafetyMeasure::Expiry(day));
+    SafetyKey { product: product.clone(), scope, measure, source: SafetySource::Report }
+}
+
+/// Returns the date on the packs of a released lot, if the key of a [`shortening`] is active.
+pub(super) fn printed_expiry(
+    context: &mut ExecutionContext<'_, '_>,
+    key: &SafetyKey,
+) -> Result<Option<Day>, ExecutionError> {
+    let SafetyMeasure::Expiry(day) = key.measure else { return Ok(None) };
+    let active = find(context, key)?.filter(|entry| entry.status == SafetyStatus::Active);
+    Ok(active.and_then(|entry| entry.released_expiry).filter(|printed| *printed > day))
+}
+
 /// Returns the last expiry date of the goods, or else today, and whether their maker has released them with it.
 fn expiry(context: &mut ExecutionContext<'_, '_>, key: &SafetyKey) -> Result<(Day, bool), ExecutionError> {
     if let SafetyScope::Lot(lot) = &key.scope
         && let path = context.paths.lot(&key.product, lot)
         && let Some(leaf) = context.lot_at(&path)?
     {
-        return Ok((leaf.expiry, !context.is_recorded_lot(&path)?));
+        let printed = printed_expiry(context, &shortening(&key.product, lot, leaf.expiry))?;
+        return Ok((printed.unwrap_or(leaf.expiry), !context.is_recorded_lot(&path)?));
     }
     Ok((if let SafetyScope::Expiry(_, last) = key.scope { last } else { context.today }, false))
 }

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     RecallReports,
-    body::{Act, HoldReason, RecallReason, Severity},
+    body::{Act, HoldReason, LotCorrection, RecallReason, Severity},
     context::ExecutionContext,
     effect::LeafEffect,
     refusal::ExecutionError,
@@ -35,6 +35,9 @@ pub(crate) fn mirror(context: &mut ExecutionContext<'_, '_>, act: &Act) -> Resul
                 order(context, (product, SafetyScope::All), [before.state, after.state], order_details(act))?;
             }
             LeafEffect::Lot { product, before: Some(before), after } => {
+                if let Act::LotCorrect(correction) = act {
+                    corrected_expiry(context, correction)?;
+                }
                 let goods = (product, SafetyScope::Lot(after.lot.clone()));
                 order(context, goods, [before.state, after.state], order_details(act))?;
                 reports(context, product, &after.lot, Some(act))?;
@@ -67,6 +70,24 @@ pub(super) fn order(
         }
     }
     measure_of(after).map_or(Ok(()), |measure| entries::update(context, &key(measure), SafetyStatus::Active, details))
+}
+
+/// Lists a released lot while its date is shortened for reasons of quality. The entry keeps the date on the packs,
+/// so that a barcode warns until then.
+fn corrected_expiry(context: &mut ExecutionContext<'_, '_>, fields: &LotCorrection) -> Result<(), ExecutionError> {
+    if context.is_recorded_lot(&context.paths.lot(&fields.product, &fields.lot))? {
+        return Ok(());
+    }
+    let [old, new] = [fields.previous, fields.expiry].map(|day| entries::shortening(&fields.product, &fields.lot, day));
+    let listed = entries::printed_expiry(context, &old)?;
+    let printed = listed.or((fields.reason == HoldReason::Quality).then_some(fields.previous));
+    if let Some(printed) = printed.filter(|printed| *printed > fields.expiry) {
+        entries::update_with_expiry(context, &new, (SafetyStatus::Active, NoticeDetails::default()), (printed, true))?;
+    }
+    if listed.is_some() && Supporters::load(context, &old)?.0.is_empty() {
+        entries::update(context, &old, SafetyStatus::Lifted, NoticeDetails::default())?;
+    }
+    Ok(())
 }
 
 /// Updates the entry for a lot's reports, after `act` or in the sweep.
@@ -121,6 +142,10 @@ pub(super) fn is_on_ledger(context: &mut ExecutionContext<'_, '_>, key: &SafetyK
         SafetyScope::All if !key.is_report() => context.paths.product(&key.product),
         _ => return Ok(false),
     };
+    if let SafetyMeasure::Expiry(day) = key.measure {
+        let is_current = context.lot_at(&path)?.is_some_and(|lot| lot.expiry == day);
+        return Ok(is_current && entries::printed_expiry(context, key)?.is_some());
+    }
     if key.is_report() {
         return Ok(key.measure == SafetyMeasure::Recall && RecallReports::load(context, &path)?.open().next().is_some());
     }
