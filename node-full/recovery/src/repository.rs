@@ -29,6 +29,8 @@ pub(crate) struct Repository {
     pub(crate) objects: ObjectStorageClient,
     cipher: ObjectCipher,
     pub(crate) storage: ObjectStoreConfig,
+    /// The only [`Self::id`] that the location may have.
+    pinned_id: Option<Vec<u8>>,
 }
 
 /// The node's sign of life.
@@ -75,7 +77,7 @@ impl Repository {
             return Err(NodeError::new(Code::NodeBackupAbsent).with("address", &storage.url));
         }
         let cipher = ObjectCipher::new(store_key(data)?.as_bytes(), &genesis_file::stored(data)?.chain_id());
-        Ok(Self { objects: ObjectStorageClient::new(&storage)?, cipher, storage })
+        Ok(Self { objects: ObjectStorageClient::new(&storage)?, cipher, storage, pinned_id: None })
     }
 
     /// Repeats slow uploads early. The caller must expect to find its own segment at a position that is taken.
@@ -90,9 +92,16 @@ impl Repository {
         self.require_marker()
     }
 
+    /// Refuses the node's other backups from now on. A share that is mounted again can hide the present one.
+    pub(crate) fn pinned(self) -> Result<Self> {
+        Ok(Self { pinned_id: Some(self.id()?), ..self })
+    }
+
     /// Fails unless the location holds this node's backup.
     pub(crate) fn require_marker(&self) -> Result {
-        self.id().map(drop)
+        let id = self.id()?;
+        let is_other = self.pinned_id.as_ref().is_some_and(|pinned| *pinned != id);
+        if is_other { Err(self.error(Code::NodeBackupAbsent)) } else { Ok(()) }
     }
 
     /// Returns the sealed marker, whose random nonce tells this backup from the node's other ones.

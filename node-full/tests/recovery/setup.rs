@@ -127,6 +127,27 @@ fn a_share_that_returns_after_setup_does_not_stop_the_node() {
 }
 
 #[test]
+fn a_running_node_notices_that_the_share_has_returned_after_setup() {
+    let mut hospital = Hospital::backed_up(SETUP);
+    let node = hospital.node.clone();
+    replace_disk(&hospital, "share");
+    hospital.set_up(SETUP);
+    hospital.dispense(&node, 0);
+    fs::rename(hospital.path("backup"), hospital.path("hidden")).unwrap();
+    fs::rename(hospital.path("share"), hospital.path("backup")).unwrap();
+    hospital.dispense(&node, 1);
+    wait_until("the node notices", || log(&node).contains("the backup has lost changes"));
+    // A notice waits until a recovery would keep it.
+    let target = format!("--product {} --lot L1", node.product());
+    assert!(!node.json(&format!("recall notice add {target} --issuer Maker")).to_string().contains("not-backed-up"));
+    hospital.process = None;
+    let new = hospital.machine("new");
+    new.json(RECOVER);
+    let _process = run(&new);
+    assert_eq!(hospital.records(&new), 2);
+}
+
+#[test]
 fn a_lost_synchronous_backup_must_be_given_up_before_setup() {
     let mut hospital = Hospital::backed_up(SYNCHRONOUS);
     let node = hospital.node.clone();

@@ -6,6 +6,7 @@
 use super::{
     BackupService,
     progress::{MAX_STALLED_POLLS, POLL_INTERVAL},
+    recording_feed,
 };
 use medproof_basics::error::Result;
 use medproof_ledger::chain::is_backup_synchronous;
@@ -38,7 +39,8 @@ impl BackupService {
             let limit = if state.upload_error.is_some() { MAX_FAILING_POLLS } else { MAX_STALLED_POLLS };
             let is_stalled = stalled_polls > limit;
             let is_paused = is_stalled && is_backup_synchronous(&self.node.view()).unwrap_or(true);
-            health.set_warnings(state.warnings(is_stalled, is_paused));
+            let has_gap = recording_feed(&self.node.view()).is_ok_and(|feed| state.has_gap(&feed));
+            health.set_warnings(state.warnings(is_stalled, is_paused, has_gap));
             match (health.set_paused(is_paused), is_paused) {
                 (true, true) => {
                     tracing::error!(error = %state.unreachable(), "the node pauses until its backup is back")

@@ -146,10 +146,16 @@ impl State {
         self.failure.get_or_insert(error);
     }
 
+    /// Returns true if the backup is known to lack changes, until its next full backup.
+    pub(super) fn has_gap(&self, feed: &FeedState) -> bool {
+        self.newest_full.is_some() && self.newest_full < last_gap_end(feed)
+    }
+
     /// Returns the problems that the operator should know of.
-    pub(super) fn warnings(&self, is_stalled: bool, is_paused: bool) -> Vec<NodeError> {
+    pub(super) fn warnings(&self, is_stalled: bool, is_paused: bool, has_gap: bool) -> Vec<NodeError> {
         let Some(settings) = &self.settings else { return Vec::new() };
-        let cause = self.upload_error.as_ref().or(self.full_backup_error.as_ref());
+        let gap = has_gap.then(|| NodeError::new(Code::NodeBackupDamaged));
+        let cause = self.upload_error.as_ref().or(self.full_backup_error.as_ref()).or(gap.as_ref());
         let code = if is_paused { Code::NodeBackupUnreachable } else { Code::NodeBackupFailing };
         let failing = (is_stalled || cause.is_some()).then(|| self.storage_error(code, cause));
         let stale = |error: &NodeError| {

@@ -73,6 +73,7 @@ impl BackupService {
         let repository = Repository::new(&settings.storage, self.node.folder())?.with_early_upload_retry()?;
         let view = self.node.view();
         let feed = recording_feed(&view)?;
+        let repository = repository.pinned()?;
         require_own(&repository, settings)?;
         let oldest = FeedPosition { number: feed.first, ..feed.next };
         let mut end = FeedPosition { number: 0, ..feed.next };
@@ -157,7 +158,9 @@ impl BackupService {
         }
         require_own(repository, settings)?;
         let records_epoch = records_epoch(self.node.folder()).unwrap_or(0);
-        repository.write_json(HEAD, &Heartbeat { next, complete_ms: connection.complete_ms, records_epoch, state })?;
+        let feed = recording_feed(&self.node.view())?;
+        let complete_ms = if self.progress.lock().has_gap(&feed) { 0 } else { connection.complete_ms };
+        repository.write_json(HEAD, &Heartbeat { next, complete_ms, records_epoch, state })?;
         connection.last_heartbeat = Some(Instant::now());
         self.confirm(connection);
         Ok(true)
