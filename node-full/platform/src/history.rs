@@ -163,7 +163,9 @@ pub fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, positi
     let earlier = || steps.iter().filter(|(at, _)| *at < position).map(|(_, step)| step.entry().kind);
     for (_, step) in steps.iter().filter(|(at, _)| *at > position) {
         match step.entry().kind {
-            number::RETURN | number::STOLEN | number::LOST if is_opened_or_quarantined(earlier()) => return Ok(true),
+            number::RETURN | number::RECEIVE | number::STOLEN | number::LOST if is_opened_or_quarantined(earlier()) => {
+                return Ok(true);
+            }
             number::LOCK | number::UNLOCK | number::QUARANTINE | number::RELEASE | number::READING | number::RETURN => {
             }
             number::RECEIVE | number::SHIP_CANCEL | number::STOLEN | number::LOST => return Ok(false),

@@ -3,10 +3,11 @@
 use super::{
     HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code,
     prescriptions::with,
-    region, units,
+    region, tablets, units,
     wholesale::{CASE, SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
 };
 use crate::{stock_balance::fields, test_node::TestNode};
+use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
 fn loose(units: u32) -> Value {
@@ -332,5 +333,35 @@ async fn returned_tablets_go_back_under_the_order_of_their_box() {
         let order = format!("PO-{price}");
         seller.post(TAKE_BACK, with(loose(count), "order", order.as_str())).await;
         assert_eq!(credit(seller, &order).await, total);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_needless_receipt_of_a_return_changes_no_amount() {
+    let code = pack_code(&gtin(1), "A1", "S0");
+    let file = STANDARD.encode("Time,Temperature (°C)\n2025-03-14 10:00:00,25\n2025-03-14 10:10:00,25");
+    let changes = [
+        ("/v1/packs/dispense-partly", json!([{ "code": code, "amount": 2 }]), " 9.60"),
+        ("/v1/packs/quarantine", json!([code]), " 8"),
+        ("/v1/readings/import", json!({ "items": [code], "file": file, "zone": "UTC" }), " 8"),
+    ];
+    for ((path, body, revenue), is_read) in changes.iter().flat_map(|it| [(it, true), (it, false)]) {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let limits = json!({ "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 5 });
+        let medicine = with(tablets("Examplol"), "limits", limits);
+        let codes = [code.clone(), pack_code(&gtin(1), "A1", "S1")];
+        let lines = codes.each_ref().map(|code| json!({ "code": code, "medicine": medicine }));
+        seller.post("/v1/goods-in", json!({ "lines": lines, "prices": [{ "price": "5" }] })).await;
+        sell(&node, "8", json!(codes)).await;
+        buyer.post("/v1/packs/receive", json!(codes)).await;
+        buyer.post(path, body.clone()).await;
+        buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[0]])).await;
+        if is_read {
+            seller.amounts().await;
+        }
+        seller.post("/v1/packs/receive", json!([codes[0]])).await;
+        let amounts = seller.amounts().await;
+        assert!(amounts.starts_with("0 10 ") && amounts.ends_with(revenue), "{path} {is_read}: {amounts}");
     }
 }

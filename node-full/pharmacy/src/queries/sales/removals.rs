@@ -13,7 +13,10 @@ use crate::domain::{
     prices::{Position, Price},
     stock::{
         counted::service::{batch::signed, corrections::Correction, journal},
-        inventory::{service::book::contents::PastContents, types::balance::StockFlows},
+        inventory::{
+            service::book::{ARRIVED, contents::PastContents},
+            types::balance::StockFlows,
+        },
     },
     trade::service::{orders, orders::statement::SALES, returns::OriginCheck},
 };
@@ -122,7 +125,10 @@ impl OriginReader<'_> {
                     history::is_returned(&index, &path, at)?
                         || history::receipts_from_outside(&index, &path)?.contains(&at)
                 }
-                Act::Return(_) => history::arrived_with_return(&index, &item, at)?,
+                Act::Return(_) => {
+                    ARRIVED.contains(self.books.book.rows(), &(self.books.member, at.0, item.path(&index.paths())))?
+                        || history::arrived_with_return(&index, &item, at)?
+                }
                 _ => matches!(act, Act::ShipCancel(_)),
             };
             returned.extend(is_back.then_some(item));

@@ -26,6 +26,7 @@ use medproof_core::{
     hash::Digest,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
+    state::Path,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
@@ -248,6 +249,8 @@ const CARD: Table<(MemberId, ProductCode, UnixMillis, u64, StockKey), rows::Spar
 const FULL_PACKS: Table<(MemberId, ProductCode, Lot), u16> = Table::new("book2-full-pack");
 /// The batches whose value in [`FULL_PACKS`] has changed.
 const RESIZED: Table<(MemberId, ProductCode, Lot), ()> = Table::new("book2-resized");
+/// The items that a return has put into the stock, by its log index. A needless receipt can hide that from their history.
+pub(crate) const ARRIVED: Table<(MemberId, u64, Path), ()> = Table::new("book2-arrived");
 /// The time zone of [`DAYS`] and [`MONTHS`].
 const TIME_ZONES: Table<MemberId, String> = Table::new("book2-zone");
 const DAYS: Table<(MemberId, Day, StockKey), Movements> = Table::new("book2-day");

@@ -1,8 +1,8 @@
 //! Applies the log's events and the journal's entries to a member's stock book.
 
 use super::{
-    ADJUSTMENTS, BookedPack, CARD, CardRow, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location, MONTHS,
-    Movements, PACKS, RESIZED, StockKey, TOTALS,
+    ADJUSTMENTS, ARRIVED, BookedPack, CARD, CardRow, DAYS, FULL_PACKS, Flow, JOURNAL_CURSOR, LOG_CURSOR, Location,
+    MONTHS, Movements, PACKS, RESIZED, StockKey, TOTALS,
     contents::PastContents,
     sale_counts,
     stays::{self, PackMove},
@@ -244,6 +244,7 @@ impl EventPosting<'_> {
     fn accept_return(&mut self, act: &Act) -> Result {
         for item in items::affected_by(act) {
             if history::arrived_with_return(&self.index, &item, self.position)? {
+                ARRIVED.insert(self.tx, &(self.member, self.position.0, item.path(&self.index.paths())), &())?;
                 for pack in history::packs_at(&self.index, vec![item], self.position)? {
                     self.apply(&pack, Effect::Receive)?;
                 }
