@@ -131,3 +131,27 @@ async fn the_patient_who_has_a_confirmed_suspect_is_warned() {
     staff.post(&format!("{path}/lift"), json!({ "reason": "Withdrawn" })).await;
     assert_eq!(staff.verdict(&code, "holder").await["overall"], "do-not-use");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_follows_the_receipt_of_its_corrected_batch_although_its_ward_had_none() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let product = trace_code(1, 0).0;
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    let receipts = [staff.receive(json!([counted(1, "TYPO")])).await, staff.receive(json!([counted(2, "B")])).await];
+    let lines = [json!({ "product": product, "lot": "B", "quantity": 3 })];
+    staff.post("/v1/stock/move", json!({ "to": "ICU", "lines": lines })).await;
+    let request = json!({ "patient": staff.patient().await, "code": code(3), "lot": "B", "location": "ICU" });
+    staff.post("/v1/dispensings", request).await;
+    let balances = async || staff.get("/v1/stock/lines").await["lines"].take();
+    let before = balances().await;
+    for lot in ["TYPO", "B", "TYPO"] {
+        staff.post("/v1/packs/correct-batch", json!({ "code": code(3), "lot": lot })).await;
+        assert_eq!(balances().await, before);
+    }
+    for (receipt, lot) in receipts.iter().zip(["A", "C"]) {
+        staff.amend(receipt, json!({ "lot": lot })).await;
+    }
+    assert_eq!([staff.affected(&product, "A").await[0], staff.affected(&product, "C").await[0]], [1, 0]);
+    assert_eq!(staff.balanced_units(&product).await, 90);
+}

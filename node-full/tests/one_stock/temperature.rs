@@ -1,6 +1,6 @@
 //! Tests that a refrigerator's log reaches the stock that was in it, of every kind, and the patients who got some.
 
-use super::{Staff, batch_code, gtin, pack_code, tablets, units};
+use super::{Staff, batch_code, gtin, pack_code, prescriptions::with, tablets, trace_code, units};
 use crate::{test_node::TestNode, ward::CASE};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
@@ -8,6 +8,7 @@ use medproof_basics::{
     clock::format_time,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -417,4 +418,58 @@ async fn spoiled_stock_that_patients_bring_back_is_held_for_its_temperature() {
         reasons.push(holds.as_array().unwrap().iter().max_by_key(|it| it["id"].as_str()).unwrap()["reason"].clone());
     }
     assert_eq!(reasons, ["patient-return", "temperature", "temperature", "temperature"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_is_corrected_into_a_spoiled_batch_is_held_and_its_patient_listed() {
+    for (is_log_first, moved) in [(true, 0), (false, 0), (true, 2), (false, 2)] {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.at(0);
+        let product = trace_code(1, 0).0;
+        let boxes = [(1, "COLD", "Fridge"), (2, "OTHER", "ICU")].map(|(serial, lot, location)| {
+            let line = with(counted(line(&trace_code(1, serial).1, location, 8, 60), 5), "without_serials", true);
+            with(with(line, "lot", lot), "expiry", calendar::expiry_date())
+        });
+        staff.receive(json!(boxes)).await;
+        if moved > 0 {
+            let lines = [json!({ "product": product, "lot": "COLD", "quantity": moved })];
+            pharmacy.at(7).post("/v1/stock/move", json!({ "from": "Fridge", "to": "ICU", "lines": lines })).await;
+        }
+        let (patient, code) = (pharmacy.at(8).patient().await, trace_code(1, 3).1);
+        let request = json!({ "patient": patient, "code": code, "lot": "OTHER", "location": "ICU", "amount": 4 });
+        staff.post("/v1/dispensings", request).await;
+        let correct = async || staff.post("/v1/packs/correct-batch", json!({ "code": code, "lot": "COLD" })).await;
+        if !is_log_first {
+            correct().await;
+        }
+        let result = pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+        if is_log_first {
+            correct().await;
+        }
+        let case = format!("{is_log_first} {moved}");
+        assert_eq!(pharmacy.patients(&result).await, BTreeSet::from([patient]), "{case}");
+        assert_eq!(staff.balanced_units(&product).await, 96, "{case}");
+        assert_eq!(staff.verdict(&code, "dispenser").await["overall"], "do-not-use", "{case}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_entry_can_empty_a_pack_that_a_log_has_put_on_hold() {
+    let pharmacy = Pharmacy::new().await;
+    let staff = pharmacy.at(0);
+    let codes = ["WHOLE", "PART"].map(|serial| pack_code(&gtin(1), "L1", serial));
+    staff.receive(json!(codes.each_ref().map(|code| line(code, "Fridge", 8, 60)))).await;
+    pharmacy.at(7);
+    let path = super::late::as_of_now(&pharmacy.node, "/v1/dispensings");
+    let result = pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    let mut patients = BTreeSet::new();
+    for (code, count) in [(&codes[0], 10), (&codes[1], 4), (&codes[1], 6)] {
+        let patient = staff.patient().await;
+        let done = staff.send(&path, &json!({ "patient": patient, "code": code, "quantity": units(count) })).await;
+        assert!(done.status.is_success(), "{}", done.text());
+        assert!(done.headers["medproof-warning"].to_str().unwrap().contains("unusable-stock"));
+        patients.insert(patient);
+    }
+    assert_eq!(pharmacy.patients(&result).await, patients);
+    assert_eq!(staff.units(&gtin(1), "usable").await, 0);
 }

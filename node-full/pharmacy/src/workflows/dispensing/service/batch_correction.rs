@@ -11,7 +11,7 @@ use crate::{
     domain::{
         controlled,
         medicines::service::{changes, links, own},
-        restrictions::{enforcement, mixed, notices, usability::Usability},
+        restrictions::{enforcement, mixed, notices, spoiled, stock_holds, types::HoldReason, usability::Usability},
         scanned,
         stock::{
             counted::{
@@ -20,6 +20,7 @@ use crate::{
                     box_contents,
                     corrections::{Correction, Moment},
                     journal::{self, BATCH_ENTRIES},
+                    restatement::SHIFTS,
                     scan,
                     scanned_boxes::{self, BOX_ENTRIES},
                     writer::{self, Booking, JournalWriter},
@@ -29,7 +30,7 @@ use crate::{
             notes::BATCH_CORRECTED,
         },
     },
-    workflows::dispensing::types::BatchCorrectionRequest,
+    workflows::{dispensing::types::BatchCorrectionRequest, holds},
 };
 use medproof_basics::{
     caller::{Caller, StaffRole},
@@ -136,6 +137,7 @@ pub async fn correct(
     };
     block_in_place(|| counted::catch_up(node, records))?;
     enforcement::enforce_now(submitter, member).await;
+    holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
     Ok(recorded(&receipt))
 }
 
@@ -302,6 +304,9 @@ impl Job for BatchCorrection<'_> {
                         mixed::settle_box(tx, &journal.index, (*member, pack), &lot)?;
                     }
                     rebook(journal, pack, &lot)?;
+                    if !intent.follows_receipt {
+                        mark_if_spoiled(journal, pack, &lot)?;
+                    }
                     let Some(wrong) = &intent.wrong else { return Ok(()) };
                     box_contents::follow(self.submitter.node, journal, pack, &names::lot(wrong)?)
                 })?;
@@ -321,7 +326,8 @@ impl Job for BatchCorrection<'_> {
 
 /// Gives a counted box back to the wrong batch, and takes it from the right one.
 ///
-/// Asks for a count instead if the right batch has no such box on the books, or if an adjustment may have booked it.
+/// If the right batch has no such box on the books, or an adjustment may have booked it, the stock stays until a count. The
+/// box's entry still moves, because corrected receipts and temperature logs find boxes by their entries.
 pub(super) fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) -> Result<(), Problem> {
     let member = journal.booking.member;
     let key = (member, pack.clone());
@@ -334,7 +340,8 @@ pub(super) fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) 
     }
     let root = Correction::root(journal.tx, member, number)?;
     let is_counted = |batch: &Batch| journal.count_after(batch, site, root).map(|count| count.is_some());
-    for right in &scan::in_stock(&journal.index, member, &pack.product, Some(lot))? {
+    let is_reassigned = SHIFTS.contains(journal.tx, &(member, number))?;
+    for right in scan::in_stock(&journal.index, member, &pack.product, Some(lot))?.iter().filter(|_| !is_reassigned) {
         let stock = journal.stock(right, site)?;
         let has_box = stock.free() >= stock.contents.size() && !is_adjusted_since(journal, right, &taken)?;
         if (has_box || is_counted(right)?) && (is_counted(&wrong)? || !is_adjusted_since(journal, &wrong, &taken)?) {
@@ -348,8 +355,26 @@ pub(super) fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) 
             return Ok(BOX_ENTRIES.insert(journal.tx, &key, &number)?);
         }
     }
-    if !is_counted(&wrong)? {
+    if !is_reassigned && !is_counted(&wrong)? {
         journal.request_recount(&wrong, site)?;
+    }
+    if let Some(right) = journal.counted_batches(&pack.product)?.iter().find(|it| it.lot.is_same(lot)) {
+        let number = journal.reassign_box([&wrong, right], &taken)?;
+        BOX_ENTRIES.insert(journal.tx, &key, &number)?;
+    }
+    Ok(())
+}
+
+/// Marks a counted box as spoiled if a temperature log has put its right batch on hold since the box was scanned.
+fn mark_if_spoiled(journal: &JournalWriter<'_>, pack: &PackId, lot: &Lot) -> Result<(), Problem> {
+    let member = journal.booking.member;
+    let Some(number) = BOX_ENTRIES.get(journal.tx, &(member, pack.clone()))? else { return Ok(()) };
+    let taken_ms = Moment::time_of(journal.tx, member, &journal::entry(journal.tx, member, number)?)?;
+    for batch in journal.counted_batches(&pack.product)?.iter().filter(|it| it.lot.is_same(lot)) {
+        let holds = stock_holds::on_parts(journal.tx, &batch.key(member))?;
+        if holds.iter().any(|(hold, _)| hold.reason == HoldReason::Temperature && hold.time_ms >= taken_ms) {
+            spoiled::mark_pack(journal.tx, &journal.index, member, pack)?;
+        }
     }
     Ok(())
 }

@@ -145,7 +145,7 @@ impl Handout<'_> {
             .map_or_else(|| usability.require_no_recalled_box(product, lot), |it| usability.require_box(it))?;
         let batch = Batch::find(&index, product, lot)?;
         let is_held = match pack.map_or(Ok(None), |pack| EffectiveState::of(&index, &pack))? {
-            Some(state) => state.is_quarantined(),
+            Some(state) => state.holds != 0,
             None => batch.stock(&view, &index, member, self.location()?)?.held > 0,
         };
         let key = batch.key(member);

@@ -174,5 +174,5 @@ fn is_blocked(handout: &Handout<'_>, book: &StockBook, pack: &PackId) -> Result<
         .require(&pack.product, &booked.lot, Purpose::HandOut)
         .and_then(|()| usability.require_box(pack))
         .is_err()
-        || EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.is_quarantined()))
+        || EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.holds != 0))
 }

@@ -10,7 +10,11 @@ use crate::{
         restrictions::{letters::medicines::MedicineFinder, notices, types::BatchReference},
         stock::{
             counted::{
-                service::journal::{self, BATCH_ENTRIES},
+                service::{
+                    corrections::Correction,
+                    journal::{self, BATCH_ENTRIES},
+                    scanned_boxes::BOX_ENTRIES,
+                },
                 types::EntryKind,
             },
             inventory::service::book::StockBook,
@@ -123,9 +127,11 @@ impl DoseSearch<'_> {
     ) -> Result<bool, Problem> {
         let time_ms = time.parse::<Timestamp>().ok().map(|time| u64::try_from(time.as_millisecond()).unwrap_or(0));
         let is_booked = pack.map(|pack| self.book.pack(pack)).transpose()?.flatten().is_some();
+        let is_corrected = pack.map_or(Ok(false), |pack| self.is_corrected_box(batch, pack))?;
         let period =
             match pack.filter(|_| is_booked && !batch.is_whole).map(|pack| batch.packs.get(pack.serial.as_str())) {
                 Some(Some(since_ms)) => Some((*since_ms, None)),
+                Some(None) if is_corrected => Some((batch.since_ms, (!batch.is_still_usable).then_some(self.held_ms))),
                 // A counted box may have got its serial after the log was assessed.
                 Some(None) if !batch.is_still_usable => None,
                 Some(None) => Some((self.held_ms, None)),
@@ -141,6 +147,13 @@ impl DoseSearch<'_> {
                     || (*day(since_ms) <= *time && until_ms.is_none_or(|until_ms| *time <= *day(until_ms)))
             }
         })
+    }
+
+    /// Returns true for a counted box whose batch was corrected after the log was assessed. It may be from any location.
+    fn is_corrected_box(&self, batch: &ExposedBatch, pack: &PackId) -> Result<bool, Problem> {
+        let number = BOX_ENTRIES.get(self.book.rows(), &(self.member, pack.clone()))?;
+        let Some(number) = number.filter(|number| *number > batch.traced_until) else { return Ok(false) };
+        Ok(Correction::of_entry(self.book.rows(), self.member, number)?.is_some())
     }
 
     /// Returns the times of the dispensings from the batch's other counted stock. Their records have the same times.

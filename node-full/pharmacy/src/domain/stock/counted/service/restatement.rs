@@ -11,7 +11,10 @@ use super::{
 };
 use crate::domain::{
     medicines::service::own,
-    stock::counted::types::{EntryDetails, EntryKind, JournalEntry},
+    stock::{
+        counted::types::{EntryDetails, EntryKind, JournalEntry},
+        notes::BATCH_CORRECTED,
+    },
 };
 use medproof_basics::{
     db::{Readable, Table},
@@ -179,6 +182,24 @@ impl JournalWriter<'_> {
         Ok(SHIFTS.insert(self.tx, &(self.booking.member, number), &())?)
     }
 
+    /// Moves the entry that took a box from `wrong` to `right`, and leaves the stock of both as it is. Returns its new number.
+    pub(crate) fn reassign_box(&mut self, [wrong, right]: [&Batch; 2], taken: &JournalEntry) -> Result<u64, Problem> {
+        let site = SiteId(taken.site);
+        let serial = taken.details.serial.as_deref().unwrap_or_default();
+        let reason = &format!("{} → {} · {serial}", wrong.lot.as_str(), right.lot.as_str());
+        let details = EntryDetails { reason: Some(BATCH_CORRECTED.to_owned()), ..taken.details.clone() };
+        let size = signed(self.stock(wrong, site)?.contents.size());
+        let number = self.append(taken.kind, wrong, site, size, details.clone())?;
+        self.mark(number, taken, (false, reason))?;
+        self.half_shift((wrong, site), (taken, -size), reason)?;
+        let size = signed(self.stock(right, site)?.contents.size());
+        self.half_shift((right, site), (taken, size), reason)?;
+        let number = self.append(taken.kind, right, site, -size, details)?;
+        self.mark(number, taken, (false, reason))?;
+        SHIFTS.insert(self.tx, &(self.booking.member, number), &())?;
+        Ok(number)
+    }
+
     /// Notes that the entry `number` cancels or repeats `entry`.
     pub(super) fn mark(
         &self,
@@ -225,5 +246,5 @@ fn resized(units: i64, sizes: [u64; 2]) -> i64 {
 
 /// The entries of restatements: whether each cancels the newest live entry, and the reason.
 pub(crate) const RESTATEMENTS: Table<(MemberId, u64), (bool, String)> = Table::new("stock-restatement");
-/// The adjustments that only move units between two batches.
+/// The adjustments that only move units between two batches, and the entries of boxes that needed them.
 pub(crate) const SHIFTS: Table<(MemberId, u64), ()> = Table::new("stock-shift");

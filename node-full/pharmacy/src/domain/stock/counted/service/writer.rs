@@ -121,7 +121,7 @@ impl JournalWriter<'_> {
     }
 
     /// Lists the batches of a medicine that have entries, also those that are used up.
-    pub(super) fn counted_batches(&self, product: &ProductCode) -> Result<Vec<Batch>, Problem> {
+    pub(crate) fn counted_batches(&self, product: &ProductCode) -> Result<Vec<Batch>, Problem> {
         let member = self.booking.member;
         let mut batches = Vec::new();
         for code in links::products(&self.index, member, product)? {
