@@ -533,3 +533,26 @@ async fn a_receipt_that_moves_to_another_order_takes_its_price_and_its_returns()
         json!([["PO-1", 3]])
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_delivery_beyond_its_order_is_refused_as_a_whole_although_it_names_none() {
+    for is_cancelled in [false, true] {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        sell(&node, "8", json!(codes[..2])).await;
+        if is_cancelled {
+            sell(&node, "9", json!([codes[2]])).await;
+            buyer.post("/v1/purchase-orders/PO-9/cancel", json!({})).await;
+        } else {
+            let ship = format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}&order=PO-8&override=Extra");
+            seller.post(&ship, json!([codes[2]])).await;
+        }
+        let lines = |count: usize| Vec::from_iter(codes[..count].iter().map(|code| json!({ "code": code })));
+        assert_eq!(buyer.send("/v1/goods-in", &json!({ "lines": lines(3) })).await.json()["nothing_received"], true);
+        assert_eq!(buyer.get("/v1/goods-in").await["receipts"], json!([]));
+        buyer.post("/v1/goods-in", json!({ "lines": lines(2) })).await;
+        buyer.post("/v1/goods-in", json!({ "lines": lines(3), "override_reason": "Kept" })).await;
+        assert_eq!(buyer.balanced_units(&gtin(1)).await, 30);
+    }
+}

@@ -61,7 +61,7 @@ pub(super) async fn confirm_shipments(
     packs::act(submitter, request, items).await?.left_out.into_iter().flatten().next().map_or(Ok(()), Err)
 }
 
-/// Marks the shipped goods that the named order would refuse. Otherwise their receipt would be stored, and never complete.
+/// Marks the shipped goods that their order would refuse. Otherwise their receipt would be stored, and never complete.
 pub(super) fn compare_shipped(
     node: &Node,
     member: MemberId,
@@ -72,7 +72,7 @@ pub(super) fn compare_shipped(
     let index = LedgerIndex::new(&view);
     let mut shipped = Vec::new();
     for (position, (planned, line)) in plan.lines.iter().zip(&delivery.lines).enumerate() {
-        if delivery.order.is_some() && matches!(planned.outcome, Ok(ReceiptAction::Receive)) {
+        if matches!(planned.outcome, Ok(ReceiptAction::Receive)) {
             let found = items::resolve(&index, Capacity::Holder, &[scanned::subject(&index, &line.code)?])?.found;
             shipped.extend(found.into_iter().flatten().map(|item| (position, item)));
         }
