@@ -6546,7 +6546,7 @@ export interface components {
             quantity: number;
         };
         /** @description An action on a pack or unit. Unless stated otherwise, its endpoint is `POST /v1/packs/` followed by its name. */
-        ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-outside" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy" | "write-off-partly";
+        ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy" | "write-off-partly" | "ship-outside";
         /** @description A pack, case or pallet as the caller may see it. */
         ItemDetails: {
             /** @description The actions that the caller may take now. */

@@ -309,8 +309,6 @@ pub enum ItemAction {
     Lock,
     /// Ship it to a member.
     Ship,
-    /// Ship it to a company that is not a member.
-    ShipOutside,
     /// Cancel its shipment.
     ShipCancel,
     /// Return it to a member.
@@ -331,6 +329,8 @@ pub enum ItemAction {
     Destroy,
     /// Write off some of its units.
     WriteOffPartly,
+    /// Ship it to a company that is not a member.
+    ShipOutside,
 }
 
 /// An action on a batch or a medicine.
