@@ -236,6 +236,8 @@ fn a_saved_item_is_lifted_exactly_when_it_has_seen_the_lifting() {
         let scan = pack(1 + seed as u32 % 2, "K15");
         let mut facts = None;
         let [mut on_chain, mut seen] = [[None; 2]; 2];
+        // Whether the item has a proof, and whether it may have missed a report since.
+        let [mut is_proved, mut has_missed] = [false; 2];
         for _ in 0..60 {
             // `None` stands for an entry that the chain has lost.
             let at = rng.below(2) as usize;
@@ -248,10 +250,15 @@ fn a_saved_item_is_lifted_exactly_when_it_has_seen_the_lifting() {
                 scene.anchor = scene.chain.ledger.anchor().to_bytes();
                 scene.memory = Client::new(&scene.anchor).unwrap().memory();
             }
+            has_missed |= is_proved && at == 1;
             let network = networks[rng.below(5) as usize];
             let was_warned = seen.contains(&Some(Active));
             for (seen, now) in seen.iter_mut().zip(on_chain).filter(|_| network == Network::Honest) {
-                *seen = now.filter(|it| *it == Active || seen.is_some()).or(*seen).filter(|it| *it != Lifted);
+                *seen =
+                    now.filter(|it| *it == Active || seen.is_some() || has_missed).or(*seen).filter(|it| *it != Lifted);
+            }
+            if network != Network::Offline {
+                (is_proved, has_missed) = (true, network != Network::Honest);
             }
             let (answer, change) = scene.check(&scan, facts, network);
             match (seen, network) {
@@ -458,4 +465,18 @@ fn a_barcode_warns_of_a_batch_that_expired_early_until_its_printed_date() {
     scene.put(&SafetyEntry { released_expiry: Some(Day(1)), ..recall(1, "K15") }, SafetyStatus::Active);
     let (answer, _) = scene.check(&gtin(1), None, Network::Honest);
     assert!(answer.tone == Tone::Warn && !answer.lines.concat().contains("since expired"), "{answer:?}");
+}
+
+#[test]
+fn a_saved_item_warns_of_a_report_that_came_and_went_while_it_was_away() {
+    let mut scene = Scene::new();
+    let scans = [format!("]d201{}10K15", gtin(1)), pack(1, "K15")];
+    let saved = scans.each_ref().map(|scan| scene.check(scan, None, Network::Honest).0.facts);
+    scene.put(&entry(SafetyScope::Lot(lot("K15")), true), SafetyStatus::Dismissed);
+    for (scan, facts) in scans.iter().zip(saved) {
+        let (answer, _) = scene.check(scan, Some(facts), Network::Honest);
+        assert_eq!(answer.code, "answer.report-dismissed", "{scan}");
+        let (fresh, _) = scene.check(scan, None, Network::Honest);
+        assert_eq!(scene.check(scan, Some(fresh.facts), Network::Honest).0.tone, Tone::Unknown, "{scan}");
+    }
 }

@@ -170,7 +170,8 @@ impl Entry {
         let proved_ms = |facts: &Facts| {
             facts.batch.as_ref().or(facts.item.as_ref()).and_then(|it| Some((it.time_ms?, it.checked_ms)))
         };
-        facts.listed = lists.facts(client, &facts, proved_ms(&facts) != self.earlier.as_ref().and_then(proved_ms));
+        let earlier_ms = self.earlier.as_ref().and_then(proved_ms);
+        facts.listed = lists.facts(client, &facts, proved_ms(&facts) != earlier_ms, earlier_ms.map(|it| it.0));
         let listed_names = |code| client.notices().names(&client.paths(), &code).map(Names::from);
         // The list has no form or pack size, so a lookup of the full names comes first.
         let has_no_lookup = facts.names.is_none() && self.unnamed_product().is_none();

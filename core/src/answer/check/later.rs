@@ -29,7 +29,7 @@ pub fn with_later_warnings(client: &Client, mut facts: Facts, now: Timestamp) ->
             .filter(|recall| entry.facts.recalls.iter().all(|old| old.lot != recall.lot || old.code != recall.code))
             .cloned(),
     );
-    facts.listed = SafetyLists::default().facts(client, &facts, false);
+    facts.listed = SafetyLists::default().facts(client, &facts, false, None);
     if matches!(change(&entry.facts, &facts, now.0), Some(Change::Recalled | Change::Blocked)) {
         facts
     } else {

@@ -67,8 +67,14 @@ impl SafetyLists {
         self.has_failed = false;
     }
 
-    /// Matches an item against its earlier entries and the device's copy.
-    pub(super) fn facts(&self, client: &Client, facts: &Facts, has_new_proof: bool) -> Option<ListedFacts> {
+    /// Matches an item against its earlier entries and the device's copy. `earlier_ms` is the time of its previous proof.
+    pub(super) fn facts(
+        &self,
+        client: &Client,
+        facts: &Facts,
+        has_new_proof: bool,
+        earlier_ms: Option<u64>,
+    ) -> Option<ListedFacts> {
         if facts.listed.is_none() && client.notices().is_empty() && !client.expects_safety_list() {
             return None;
         }
@@ -85,10 +91,12 @@ impl SafetyLists {
         let pack_ms = facts.item.as_ref().filter(|it| is_pack && it.is_registered).and_then(|it| it.time_ms);
         let mut known = [earlier.certain, earlier.possible].concat();
         for notice in codes.iter().flat_map(|code| client.notices().notices(&client.paths(), code)) {
-            // A report may have come and gone since the pack was proved, and left its mark on it.
+            // A report may have come and gone since the item was proved, and its hospital may still recall it.
             let is_missed = notice.entry.status == SafetyStatus::Dismissed
                 && notice.entry.key.measure == SafetyMeasure::Recall
-                && pack_ms.is_some();
+                && (pack_ms.is_some()
+                    || earlier.is_unchecked
+                    || earlier_ms.is_some_and(|time_ms| time_ms < notice.entry.changed.0));
             let is_wanted =
                 (notice.entry.status == SafetyStatus::Active || is_missed) && coverage(&notice) != Coverage::NotCovered;
             notice.merge_into(&mut known, is_wanted);
