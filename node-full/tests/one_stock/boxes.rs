@@ -1,6 +1,6 @@
 //! A box keeps its batch, its suspicion and its release, whether or not the ledger has it.
 
-use super::{HOSPITAL, Staff, gtin, pack_code, region, tablets, trace_code};
+use super::{HOSPITAL, Staff, gtin, pack_code, prescriptions::with, region, tablets, trace_code};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 
@@ -154,4 +154,17 @@ async fn a_box_follows_the_receipt_of_its_corrected_batch_although_its_ward_had_
     }
     assert_eq!([staff.affected(&product, "A").await[0], staff.affected(&product, "C").await[0]], [1, 0]);
     assert_eq!(staff.balanced_units(&product).await, 90);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_patient_without_a_code_learns_of_a_date_that_is_shortened_on_the_ledger() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.receive(json!([counted(1, "A")])).await;
+    let batch = json!({ "product": trace_code(1, 0).0, "lot": "A" });
+    let expiry =
+        async || staff.post("/v1/my/batches", json!({ "batches": [batch] })).await["findings"][0]["expiry"].take();
+    assert_eq!(expiry().await, Value::Null);
+    staff.post("/v1/lots/correct", with(batch.clone(), "expiry", "2020-01-31")).await;
+    assert_eq!(expiry().await, "2020-01-31");
 }

@@ -16,7 +16,10 @@ use crate::{
     workflows::recalls::types::reports::{FindingsRequest, HospitalFinding, HospitalFindings},
 };
 use medproof_basics::{caller::Caller, clock::format_day, code::Code};
-use medproof_core::identity::{MemberId, ProductCode};
+use medproof_core::{
+    identity::{Day, MemberId, ProductCode, ProductCodeScheme},
+    leaf,
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
     api::{invalid, problem::Problem},
@@ -131,7 +134,7 @@ fn of_product(
         .map(|hit| store::require(index.view(), member, &hit.letter))
         .transpose()?;
     let leaf = goods.lot.map(|lot| index.lot(product, &lot)).transpose()?.flatten();
-    let expiry = leaf.map(|leaf| Ok::<_, Problem>((own::expiry(&index, member, product, &leaf)?, leaf.expiry)));
+    let expiry = leaf.map_or(Ok(None), |leaf| unproved_expiry(finder, dose, (product, &leaf)))?;
     let is_recalled = restrictions.iter().any(Restriction::is_recall);
     let is_suspect = dose.pack.as_ref().map_or(Ok(false), |pack| boxes::is_under_suspicion(&index, member, pack))?;
     let is_doubtful = |found: &Restriction| found.is_question() || matches!(found, Restriction::Ledger { .. });
@@ -144,8 +147,20 @@ fn of_product(
             .filter(|letter| !letter.is_received)
             .map(|letter| publication::of_notice(node, member, &letter))
             .transpose()?,
-        expiry: expiry.transpose()?.filter(|(own, ledger)| own < ledger).map(|(own, _)| format_day(own)),
+        expiry: expiry.map(format_day),
     })
+}
+
+/// Returns a shortened expiry date that the patient gets no proof of: the member's own, or any for a dose without a code.
+fn unproved_expiry(
+    finder: &MedicineFinder<'_>,
+    dose: &Dose,
+    (product, leaf): (&ProductCode, &leaf::Lot),
+) -> Result<Option<Day>, Problem> {
+    let own = own::expiry(&finder.index, finder.member, product, leaf)?;
+    let has_code = dose.pack.is_some() || product.scheme() == ProductCodeScheme::Gtin;
+    let earlier = if has_code { Vec::new() } else { own::corrected_dates(&finder.index, product, &leaf.lot)? };
+    Ok(earlier.into_iter().chain([leaf.expiry]).any(|day| own < day).then_some(own))
 }
 
 const MAX_BATCHES: usize = 200;
