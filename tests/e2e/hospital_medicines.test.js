@@ -223,6 +223,10 @@ test("a saved medicine follows the correction of its batch", OPTIONS, async (con
   const page = await open(context);
   await addAll(page, patient);
   await storedRecords(page, { label: "Mum" });
+  // Opening it stores a proof, but is no scan of the box.
+  await page.goto(node.url);
+  await page.locator("#saved-medicines li button").first().click();
+  await headline(page);
   await asked(
     node,
     "/v1/dispensings/correct",

@@ -24,7 +24,9 @@ export async function candidates({ all }: Judgement): Promise<Candidate[]> {
   for (const judged of all) {
     const { item, scan, replies, reasons } = judged.answer;
     if (!item || found.has(item.id)) continue;
-    const known = findStored(parser, stored, item.id, scan);
+    const same = findStored(parser, stored, item.id, scan);
+    // Released versions did not mark a scan.
+    const known = same && !same.hospital ? { ...same, isScanned: true } : same;
     // The first half of a record's ID is the patient's, which must not be stored.
     const records = all
       .filter(({ answer }) => answer.item?.id === item.id)
@@ -68,10 +70,10 @@ export async function updateSaved(judgement: Judgement): Promise<void> {
   }
 }
 
-/** Takes records off a saved medicine. It stays if another record names it, or if somebody has checked its own code. */
-async function detach(packs: Packs, { id, hospital, proof }: Pack, moved: string[]): Promise<void> {
+/** Takes records off a saved medicine. It stays if another record names it, or if somebody has scanned its own code. */
+async function detach(packs: Packs, { id, hospital, isScanned }: Pack, moved: string[]): Promise<void> {
   const records = hospital?.records?.filter((record) => !moved.includes(record)) ?? [];
-  if (records.length === 0 && proof === null) await packs.remove(id);
+  if (records.length === 0 && !isScanned) await packs.remove(id);
   else if (hospital) await packs.renew(id, { hospital: { ...hospital, records } });
 }
 

@@ -34,13 +34,28 @@ export interface Session {
   lookup: Lookup | null;
   /** The saved pack whose leaflet was opened without its answer. */
   savedId: string | null;
+  /** Whether the person has opened a saved medicine, and not read its code. */
+  isFromList: boolean;
 }
 
 /** A code as it was typed. */
 export type Typed = Record<"code" | "serial" | "lot", string>;
 
 /** Before a pack is in hand. */
-export const NO_PACK = { key: null, scan: null, read: null, typed: null, replies: {}, choice: null, answer: null, evidence: null, receipt: null, carried: null, savedId: null };
+export const NO_PACK = {
+  key: null,
+  scan: null,
+  read: null,
+  typed: null,
+  replies: {},
+  choice: null,
+  answer: null,
+  evidence: null,
+  receipt: null,
+  carried: null,
+  savedId: null,
+  isFromList: false,
+};
 
 /** The replies about a list of codes. */
 export interface SeveralRequest {
@@ -77,7 +92,7 @@ export interface App {
   /** Goes on with what was scanned or typed. */
   take(scan: string, typed?: Typed): Promise<void>;
   /** Shows the answer about a code that the page already has. */
-  open(scan: string, replies?: Partial<Replies>): Promise<void>;
+  open(scan: string, replies?: Partial<Replies>, isFromList?: boolean): Promise<void>;
 }
 
 /** A screen: its heading and what stands below it. `leave` runs when another is shown. */
@@ -91,5 +106,20 @@ export interface Shown {
 
 export type Screen = (app: App) => Shown | Promise<Shown>;
 
-export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "leaflet", "cabinet", "several", "recalls", "pharmacist", "report", "about"] as const;
+export const SCREENS = [
+  "start",
+  "camera",
+  "collect",
+  "type",
+  "reading",
+  "confirm",
+  "answer",
+  "leaflet",
+  "cabinet",
+  "several",
+  "recalls",
+  "pharmacist",
+  "report",
+  "about",
+] as const;
 export type ScreenName = (typeof SCREENS)[number];

@@ -64,7 +64,7 @@ export function keptCard(app: App, saved: Saved, changed: Changed): HTMLElement 
     element(
       "div",
       { class: "actions" },
-      action(text.cabinetOpen, "open", () => void app.open(pack.code ?? pack.scan)),
+      action(text.cabinetOpen, "open", () => void app.open(pack.code ?? pack.scan, {}, true)),
       namesProduct(pack) && action(text.cabinetLeaflet, "read", () => openSavedLeaflet(app, pack)),
       more,
     ),

@@ -85,7 +85,7 @@ function row(app: App, saved: Saved): HTMLElement {
   const isBatchOnly = status.tone === "note" && saved.answer?.source === "batch";
   const isRecorded = saved.answer?.reasons.includes("issuer.recorded-by-hospital") === true;
   const limits = isBatchOnly ? status.lines.slice(isRecorded ? -2 : -1) : [];
-  const open = button("", "row", () => void app.open(pack.code ?? pack.scan));
+  const open = button("", "row", () => void app.open(pack.code ?? pack.scan, {}, true));
   open.dataset["id"] = pack.id;
   open.append(
     toneShape(status),

@@ -151,7 +151,7 @@ async function store(
     };
   // Trying another purpose does not change why a medicine was saved.
   const purpose = (pack.isKept && replies.purpose !== "holder" ? repliesOf(pack).purpose : null) ?? replies.purpose;
-  const fields = { ...checked, replies: { ...replies, purpose } };
+  const fields = { ...checked, ...(!session.isFromList && { isScanned: true }), replies: { ...replies, purpose } };
   // A browser that stores nothing still shows the answer.
   await packs.change(pack, fields).catch(() => false);
   return { ...pack, ...fields };
