@@ -9,7 +9,7 @@ fn code(serial: u32) -> String {
 }
 
 /// Counts five boxes by scanning one.
-fn counted(serial: u32, lot: &str) -> Value {
+pub(super) fn counted(serial: u32, lot: &str) -> Value {
     let medicine = tablets("Examplol");
     json!({ "code": code(serial), "without_serials": true, "quantity": 5, "lot": lot, "expiry": calendar::expiry_date(), "medicine": medicine })
 }

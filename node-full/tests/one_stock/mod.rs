@@ -1,5 +1,6 @@
 //! Tests that every kind of stock follows the same rules.
 
+mod box_model;
 mod boxes;
 mod controlled;
 mod corrections;

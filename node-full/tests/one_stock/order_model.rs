@@ -1,8 +1,8 @@
 //! Seeded bookings and reversals of both parties of an order, in any sequence.
 
 use super::{
-    gtin, region,
-    wholesale::{SHIP, TAKE_BACK, goods, order_counted},
+    HOSPITAL, OTHER_HOSPITAL, Staff, gtin, region,
+    wholesale::{SHIP, TAKE_BACK, goods, order_counted, sell, stock_up},
 };
 use crate::rng::{SeededRng, env_or};
 use serde_json::json;
@@ -38,4 +38,53 @@ async fn both_parties_never_count_the_same_packs_in_silence() {
         }
     }
     assert!(reversed > 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn reading_the_books_and_needless_scans_change_no_amount() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for round in 0..4 {
+        let steps = Vec::from_iter((0..16).map(|_| [rng.below(5), rng.below(3), rng.below(2)]));
+        let mut amounts = Vec::new();
+        for is_busy in [false, true] {
+            let node = region().await;
+            let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+            let codes = stock_up(seller).await;
+            sell(&node, "8", json!(codes[..2])).await;
+            seller
+                .post(
+                    &format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}&order=PO-8&override=Extra"),
+                    json!([codes[2]]),
+                )
+                .await;
+            let lines = Vec::from_iter(codes[..3].iter().map(|code| json!({ "code": code })));
+            if is_busy {
+                buyer.refusal("/v1/goods-in", json!({ "lines": lines })).await;
+            }
+            buyer.post("/v1/goods-in", json!({ "lines": lines, "override_reason": "Kept" })).await;
+            for [action, pack, is_read] in steps.iter().copied() {
+                let code = &codes[pack as usize];
+                let (path, item) = match action {
+                    0 => ("/v1/packs/quarantine".to_owned(), json!(code)),
+                    1 => ("/v1/packs/dispense-partly".to_owned(), json!({ "code": code, "amount": 2 })),
+                    _ => (format!("/v1/packs/return?consignee={HOSPITAL}"), json!(code)),
+                };
+                if !buyer.send(&path, &json!([item])).await.status.is_success() || action < 2 {
+                    continue;
+                }
+                if is_busy && is_read == 1 {
+                    seller.amounts().await;
+                }
+                // Goods-in skips a pack that has arrived with its return, and the pack's own route does not.
+                let (path, body) = if is_busy {
+                    ("/v1/packs/receive", json!([code]))
+                } else {
+                    ("/v1/goods-in", json!({ "lines": [{ "code": code }] }))
+                };
+                seller.send(path, &body).await;
+            }
+            amounts.push([seller.amounts().await, buyer.amounts().await]);
+        }
+        assert_eq!(amounts[0], amounts[1], "round {round}");
+    }
 }
