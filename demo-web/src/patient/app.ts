@@ -42,20 +42,7 @@ export interface Session {
 export type Typed = Record<"code" | "serial" | "lot", string>;
 
 /** Before a pack is in hand. */
-export const NO_PACK = {
-  key: null,
-  scan: null,
-  read: null,
-  typed: null,
-  replies: {},
-  choice: null,
-  answer: null,
-  evidence: null,
-  receipt: null,
-  carried: null,
-  savedId: null,
-  isFromList: false,
-};
+export const NO_PACK = { key: null, scan: null, read: null, typed: null, replies: {}, choice: null, answer: null, evidence: null, receipt: null, carried: null, savedId: null, isFromList: false };
 
 /** The replies about a list of codes. */
 export interface SeveralRequest {
@@ -106,20 +93,5 @@ export interface Shown {
 
 export type Screen = (app: App) => Shown | Promise<Shown>;
 
-export const SCREENS = [
-  "start",
-  "camera",
-  "collect",
-  "type",
-  "reading",
-  "confirm",
-  "answer",
-  "leaflet",
-  "cabinet",
-  "several",
-  "recalls",
-  "pharmacist",
-  "report",
-  "about",
-] as const;
+export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "leaflet", "cabinet", "several", "recalls", "pharmacist", "report", "about"] as const;
 export type ScreenName = (typeof SCREENS)[number];

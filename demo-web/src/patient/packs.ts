@@ -54,17 +54,8 @@ export interface Pack extends LeafletState, ReleasedFields {
 export type News = "recalled" | "bad" | "ended";
 
 /** Creates the record of an item that is not stored yet. */
-export const newPack = ({ id, product, sscc, serial, batch }: ScannedItem, scan: string): Pack => ({
-  id,
-  scan,
-  code: scan,
-  isKept: false,
-  product: product?.replace(/^\d+:/, "") ?? sscc,
-  serial,
-  lot: batch,
-  checkedMs: 0,
-  proof: null,
-});
+export const newPack = ({ id, product, sscc, serial, batch }: ScannedItem, scan: string): Pack =>
+  ({ id, scan, code: scan, isKept: false, product: product?.replace(/^\d+:/, "") ?? sscc, serial, lot: batch, checkedMs: 0, proof: null });
 
 /** Returns the fields that a check changes. A proof of only the batch does not replace the pack's own. */
 export function checkedFields({ facts, checkedAt, item, source }: Assessment, evidence: Answer | null): Partial<Pack> {
@@ -105,8 +96,7 @@ export class Packs {
   async like(scan: string, read: ScanInfo): Promise<Pack | null> {
     const ids = [packId(scan, read), ...read.readings.map(idOf)];
     const known = await this.all();
-    const same = (change: (id: string) => string) =>
-      known.find(({ id }) => ids.some((wanted) => change(wanted) === change(id)));
+    const same = (change: (id: string) => string) => known.find(({ id }) => ids.some((wanted) => change(wanted) === change(id)));
     return same((id) => id) ?? same((id) => id.toLowerCase()) ?? null;
   }
 
@@ -129,18 +119,14 @@ export class Packs {
   }
 
   async #write(id: string, first: Pack | null, fieldsFor: (stored: Pack) => Partial<Pack>): Promise<boolean> {
-    const write = (isBare: boolean) =>
-      updateAndAnnounce(store, id, (stored) => {
-        const known = stored ?? first;
-        if (!known) return null;
-        const news = fieldsFor(known);
-        const less = isBare && { bundle: undefined, ...("proof" in news && { proof: null }) };
-        return { ...first, ...known, ...news, ...less };
-      });
-    return write(false).then(
-      () => true,
-      () => write(true).then(() => false),
-    );
+    const write = (isBare: boolean) => updateAndAnnounce(store, id, (stored) => {
+      const known = stored ?? first;
+      if (!known) return null;
+      const news = fieldsFor(known);
+      const less = isBare && { bundle: undefined, ..."proof" in news && { proof: null } };
+      return { ...first, ...known, ...news, ...less };
+    });
+    return write(false).then(() => true, () => write(true).then(() => false));
   }
 
   async remove(id: string): Promise<void> {

@@ -4,16 +4,7 @@ import { element } from "@medproof/verify/ui/dom.js";
 import { button, keepInputs } from "@medproof/verify/ui/fields.js";
 import { draw, otherLanguage, tellDemo, toTop } from "../shared/frame.js";
 import { once } from "../shared/once.js";
-import {
-  type App,
-  NO_PACK,
-  SCREENS,
-  type Screen,
-  type ScreenName,
-  type Session,
-  type Shown,
-  type Typed,
-} from "./app.js";
+import { type App, NO_PACK, SCREENS, type Screen, type ScreenName, type Session, type Shown, type Typed } from "./app.js";
 import { asLargeAsBefore, largerText } from "./larger.js";
 import { answer } from "./screens/answer.js";
 import { confirm } from "./screens/confirm.js";
@@ -26,9 +17,7 @@ import { carriedIn, carry } from "./take.js";
 import { type PageWords, pageWords } from "./words/index.js";
 
 /** What the page is made of. */
-export type Parts = Pick<App, "nodes" | "hotline" | "anchor" | "check" | "packs" | "scanner"> & {
-  catalogue(language: string): Promise<Catalogue>;
-};
+export type Parts = Pick<App, "nodes" | "hotline" | "anchor" | "check" | "packs" | "scanner"> & { catalogue(language: string): Promise<Catalogue> };
 
 // The answer for a pack's link or a typed code needs none of these.
 const camera: Screen = async (app) => (await import("./screens/camera.js")).camera(app);
@@ -47,22 +36,7 @@ const startOrDemo: Screen = async (app) => {
   return import("./demo/demo_start.js").then(({ withDemo }) => withDemo(app, shown)).catch(() => shown);
 };
 
-const screens: Record<ScreenName, Screen> = {
-  start: startOrDemo,
-  camera,
-  collect,
-  type,
-  reading,
-  confirm,
-  answer,
-  leaflet,
-  cabinet,
-  several,
-  recalls,
-  pharmacist,
-  report,
-  about,
-};
+const screens: Record<ScreenName, Screen> = { start: startOrDemo, camera, collect, type, reading, confirm, answer, leaflet, cabinet, several, recalls, pharmacist, report, about };
 
 /** The page: one screen at a time, and what is known about the pack in hand. */
 export class Page implements App {
@@ -84,14 +58,7 @@ export class Page implements App {
   /** `text` is in `language`. */
   constructor(parts: Parts, language: string, text: PageWords) {
     [this.#language, this.#text] = [language, text];
-    ({
-      nodes: this.nodes,
-      hotline: this.hotline,
-      anchor: this.anchor,
-      check: this.check,
-      packs: this.packs,
-      scanner: this.scanner,
-    } = parts);
+    ({ nodes: this.nodes, hotline: this.hotline, anchor: this.anchor, check: this.check, packs: this.packs, scanner: this.scanner } = parts);
     this.#parts = parts;
     addEventListener("popstate", ({ state }) => void this.#restore(state));
     addEventListener("hashchange", () => void this.#takeFragment());
@@ -135,8 +102,7 @@ export class Page implements App {
       this.go("cabinet");
     }
     // Most visitors keep nothing. An installed page still keeps the list of all recalls, so that it warns offline.
-    if (matchMedia("(display-mode: standalone)").matches || (await this.packs.kept()).length > 0)
-      await this.watchKept().catch(() => undefined);
+    if (matchMedia("(display-mode: standalone)").matches || (await this.packs.kept()).length > 0) await this.watchKept().catch(() => undefined);
   }
 
   /** Takes a proof from the end of the address. It is then gone from there, so that it is taken once. */
@@ -162,13 +128,7 @@ export class Page implements App {
     const read = await check.read(scan).catch(() => null);
     if (proof && read?.result !== "read") return carry(this, proof);
     // A pack's link may carry a proof at its end. One that another pack was judged by is that pack's.
-    Object.assign(session, NO_PACK, {
-      key: newKey(),
-      scan,
-      read,
-      typed,
-      carried: proof ?? (session.answer ? null : session.carried),
-    });
+    Object.assign(session, NO_PACK, { key: newKey(), scan, read, typed, carried: proof ?? (session.answer ? null : session.carried) });
     this.go("answer");
   }
 
@@ -220,37 +180,25 @@ export class Page implements App {
       Object.assign(this.session, NO_PACK);
       this.go("start");
     };
-    const change = (language: string) =>
-      void pageWords(language).then((text) => {
-        [this.#language, this.#text] = [language, text];
-        const restore = keepInputs(document);
-        // A question's words are those of its answer.
-        return this.#show(/confirm|reading/.test(this.#screen) ? "answer" : this.#screen).then(() => {
-          restore();
-          // An answer's fields arrive later.
-          document.getElementById("answer")?.addEventListener("answered", restore);
-        });
+    const change = (language: string) => void pageWords(language).then((text) => {
+      [this.#language, this.#text] = [language, text];
+      const restore = keepInputs(document);
+      // A question's words are those of its answer.
+      return this.#show(/confirm|reading/.test(this.#screen) ? "answer" : this.#screen).then(() => {
+        restore();
+        // An answer's fields arrive later.
+        document.getElementById("answer")?.addEventListener("answered", restore);
       });
-    const back =
-      name === "start" || name === "answer"
-        ? null
-        : button(this.text.back, "link back", () => (history.state ? history.back() : this.go("start")));
-    draw(
-      this,
-      name,
-      title,
-      home,
-      [largerText(this), otherLanguage(this, change)],
-      [element("div", { id: "offline", role: "status" }), back, element("h1", { tabindex: "-1" }, title), ...content],
-    );
+    });
+    const back = name === "start" || name === "answer" ? null : button(this.text.back, "link back", () => history.state ? history.back() : this.go("start"));
+    draw(this, name, title, home, [largerText(this), otherLanguage(this, change)],
+      [element("div", { id: "offline", role: "status" }), back, element("h1", { tabindex: "-1" }, title), ...content]);
     this.#drawOffline();
     void tellDemo(this.catalogue(), this.about());
   }
 
   #drawOffline(): void {
-    document
-      .getElementById("offline")
-      ?.replaceChildren(...(navigator.onLine ? [] : [element("p", { class: "notice" }, this.text.offline)]));
+    document.getElementById("offline")?.replaceChildren(...(navigator.onLine ? [] : [element("p", { class: "notice" }, this.text.offline)]));
   }
 }
 
