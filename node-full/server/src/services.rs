@@ -347,6 +347,9 @@ impl Services {
             job::resume_all(db, &boxes),
             job::resume_all(db, &corrections)
         );
+        for member in self.node.author().members() {
+            booking::follow_surpluses(&self.node, member);
+        }
     }
 
     /// Reads new events into the projections that are in use, so that the next query has little to catch up on.

@@ -416,3 +416,26 @@ async fn held_units_stay_held_if_they_turn_up_in_a_scanned_box() {
     approve(staff).await;
     assert_eq!(on_hand_and_usable(staff).await, [14, 4]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_code_of_a_returned_box_takes_its_own_units() {
+    for (is_recorded, path) in [(true, "write-off"), (true, "return"), (false, "write-off")] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        stock_up(staff, 3).await;
+        let (code, path) = (pack_code(&gtin(1), "A1", "S1"), format!("/v1/stock/{path}"));
+        // A box from before a count is not put on the ledger.
+        let dispense = if is_recorded { DISPENSE.into() } else { as_of_now(&node, DISPENSE) };
+        if !is_recorded {
+            count(staff, STORE, &[("A1", 2)]).await;
+        }
+        let given = staff.post(&dispense, json!({ "patient": staff.patient().await, "code": code })).await;
+        let returned = json!({ "dispensing": given["id"], "code": code, "quantity": units(4) });
+        staff.post(&format!("{DISPENSE}/return"), returned).await;
+        let by_batch = staff.send(&path, &json!({ "reason": "Wet", "lines": [line("A1", 1)] })).await;
+        assert_eq!((super::warnings(&by_batch), on_hand_and_usable(staff).await), ("part-on-hold", [14, 10]));
+        let by_box =
+            staff.send(&path, &json!({ "reason": "Opened", "lines": [{ "code": code, "quantity": 1 }] })).await;
+        assert_eq!((super::warnings(&by_box), on_hand_and_usable(staff).await), ("", [10, 10]), "{}", by_box.text());
+    }
+}

@@ -4,6 +4,7 @@ mod box_model;
 mod boxes;
 mod controlled;
 mod corrections;
+mod count_model;
 mod counter;
 mod counts;
 mod erasure;
@@ -42,6 +43,7 @@ mod safety_list;
 mod sales;
 mod surplus_returns;
 mod temperature;
+mod temperature_model;
 mod wholesale;
 mod wrong_batch;
 

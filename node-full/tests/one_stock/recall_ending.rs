@@ -1,7 +1,7 @@
 //! Ordering a recall, collecting its packs, and closing it.
 
 use super::{
-    HOSPITAL, REGULATOR, Staff, gtin,
+    HOSPITAL, MANUFACTURER, REGULATOR, Staff, gtin,
     letters::{LETTERS, letter},
     outside::recall,
     pack_code,
@@ -9,8 +9,13 @@ use super::{
     region, tablets,
 };
 use crate::{jobs::unlimited, test_node::TestNode};
-use medproof_basics::caller::{PurposeOfUse, StaffRole};
-use medproof_core::identity::MemberId;
+use base64::{Engine, engine::general_purpose::STANDARD};
+use medproof_basics::{
+    caller::{PurposeOfUse, StaffRole},
+    clock::format_time,
+};
+use medproof_core::{header::UnixMillis, identity::MemberId};
+use medproof_tests::calendar;
 use serde_json::json;
 
 async fn receive_packs(staff: Staff<'_>) -> [String; 3] {
@@ -81,4 +86,29 @@ async fn a_call_counts_only_for_the_recall_that_it_was_about() {
         assert_eq!(order("lift", 0).await, 1);
         assert_eq!(order("recall", 1).await, 0);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_returned_pack_is_collected_although_it_is_on_hold_for_its_temperature() {
+    let node = region().await;
+    let [maker, hospital] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let mut medicine = with(with(tablets("Examplol"), "product", gtin(1)), "name_zh", "示例片");
+    medicine["form"] = "tablet".into();
+    medicine["limits"] = json!({ "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 0 });
+    maker.post("/v1/medicines", medicine).await;
+    maker.post("/v1/lots", json!({ "product": gtin(1), "lot": "A1", "expiry": calendar::expiry_date() })).await;
+    maker.post("/v1/packs/register", json!({ "product": gtin(1), "lot": "A1", "serials": ["S1"] })).await;
+    let codes = json!([pack_code(&gtin(1), "A1", "S1")]);
+    maker.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), codes.clone()).await;
+    hospital.post("/v1/packs/receive", codes.clone()).await;
+    let rows = [120_000, 60_000].map(|age_ms| format!("{};30\n", format_time(UnixMillis(node.now_ms() - age_ms))));
+    let file = STANDARD.encode(format!("Time;Temp °C\n{}", rows.concat()));
+    hospital.post("/v1/readings/import", json!({ "items": codes, "file": file })).await;
+    assert_eq!(hospital.units(&gtin(1), "usable").await, 0);
+    recall(&node).await;
+    assert_eq!(hospital.progress(&gtin(1), "A1").await["collection"]["uncollected"], 1);
+    hospital.post(&format!("/v1/packs/return?consignee={MANUFACTURER}&reason=2"), codes).await;
+    node.app.services.resume_jobs().await;
+    let collection = maker.progress(&gtin(1), "A1").await["collection"].take();
+    assert_eq!([&collection["uncollected"], &collection["collected"]], [0, 1]);
 }

@@ -13,13 +13,13 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// A pharmacy whose clock the test moves, in hours since its start.
-struct Pharmacy {
-    node: TestNode,
+pub(super) struct Pharmacy {
+    pub(super) node: TestNode,
     start_ms: u64,
 }
 
 impl Pharmacy {
-    async fn new() -> Self {
+    pub(super) async fn new() -> Self {
         let node = TestNode::created_hours_ago(20).await;
         let pharmacy = Self { start_ms: node.node.clock().now().0.next_multiple_of(1_000), node };
         for name in ["Fridge", "ICU"] {
@@ -36,13 +36,13 @@ impl Pharmacy {
         UnixMillis(self.start_ms + hour * 3_600_000)
     }
 
-    fn at(&self, hour: u64) -> Staff<'_> {
+    pub(super) fn at(&self, hour: u64) -> Staff<'_> {
         self.node.node.clock().set(self.time(hour));
         self.staff()
     }
 
     /// Builds a request for the refrigerator, with a row for each hour from 1.
-    fn log(&self, values: &str) -> Value {
+    pub(super) fn log(&self, values: &str) -> Value {
         let rows: Vec<_> = values
             .split(' ')
             .zip(1..)
@@ -62,7 +62,7 @@ impl Pharmacy {
         patient
     }
 
-    async fn patients(&self, result: &Value) -> BTreeSet<String> {
+    pub(super) async fn patients(&self, result: &Value) -> BTreeSet<String> {
         let found =
             self.staff().get(&format!("/v1/readings/patients?alert={}", result["alert"].as_str().unwrap())).await;
         found["doses"]
@@ -75,13 +75,13 @@ impl Pharmacy {
 }
 
 /// Builds a delivery line of a medicine that may be outside 2 °C to `max` °C for `minutes`.
-fn line(code: &str, location: &str, max: i16, minutes: u16) -> Value {
+pub(super) fn line(code: &str, location: &str, max: i16, minutes: u16) -> Value {
     let mut medicine = tablets(&format!("Examplol {max} {minutes}"));
     medicine["limits"] = json!({ "min_decicelsius": 20, "max_decicelsius": max * 10, "cumulative_minutes": minutes });
     json!({ "code": code, "location": location, "medicine": medicine })
 }
 
-fn counted(mut line: Value, quantity: u64) -> Value {
+pub(super) fn counted(mut line: Value, quantity: u64) -> Value {
     line["quantity"] = quantity.into();
     line
 }
@@ -95,7 +95,7 @@ fn findings(result: &Value) -> Vec<String> {
 }
 
 /// Too warm from hour 3 to hour 6.
-const WARM: &str = "5 5 5 14 14 5 5 5";
+pub(super) const WARM: &str = "5 5 5 14 14 5 5 5";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_are_held_if_they_were_in_the_refrigerator_at_the_time() {

@@ -14,7 +14,7 @@ use medproof_pharmacy::{
     domain::stock::counted::{
         service,
         service::{Booking, overview, requests, sales},
-        types::{JournalAnchored, JournalEntry, JournalPage},
+        types::{JournalAnchored, JournalEntry, JournalPage, StockDeliveryRequest, StockWriteOffRequest},
     },
     domain::stock::{handover, late::LateParams},
     domain::trade::service::orders::shipments,
@@ -60,9 +60,12 @@ pub(crate) async fn write_off(
     bytes: Bytes,
 ) -> HandlerResult {
     let late = late.checked(&app.node, context.caller()?)?;
-    book(&app.node, &context, &bytes, |node, origin, request| {
+    let mut warning = None;
+    let response = book(&app.node, &context, &bytes, |node, origin, request: &StockWriteOffRequest<_>| {
+        warning = requests::hold_warning(node, origin, request.location.as_deref(), &request.lines);
         requests::write_off_as_of(node, origin, request, late.as_ref())
-    })
+    })?;
+    Ok(warnings::attach(response, warning))
 }
 
 /// Reverses a write-off or a return.
@@ -80,9 +83,12 @@ pub(crate) async fn return_to_supplier(
     bytes: Bytes,
 ) -> HandlerResult {
     let late = late.checked(&app.node, context.caller()?)?;
-    book(&app.node, &context, &bytes, |node, origin, request| {
+    let mut warning = None;
+    let response = book(&app.node, &context, &bytes, |node, origin, request: &StockDeliveryRequest<_>| {
+        warning = requests::hold_warning(node, origin, request.location.as_deref(), &request.lines);
         requests::return_as_of(node, origin, request, late.as_ref())
-    })
+    })?;
+    Ok(warnings::attach(response, warning))
 }
 
 /// Books a shipment to a customer.

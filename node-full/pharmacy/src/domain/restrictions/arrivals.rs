@@ -5,7 +5,7 @@
 
 use super::{
     boxes,
-    quarantines::{self, Hold},
+    quarantines::{self, Placement},
 };
 use medproof_basics::{
     db::{Scope, Table, Transaction},
@@ -25,7 +25,7 @@ use medproof_platform::{
     projection::{self, Cursor, Projection, events_of},
     submit::Submitter,
 };
-use medproof_rules::body::{Act, Return, ReturnOutside, ReturnReason, number};
+use medproof_rules::body::{Act, PackHoldReason, Return, ReturnOutside, ReturnReason, number};
 use std::collections::HashSet;
 use tokio::task::block_in_place;
 
@@ -85,9 +85,9 @@ impl Job for ReturnInspection<'_> {
         let suspect = block_in_place(|| suspect_packs(&LedgerIndex::new(&self.0.node.view()), *member, at))?;
         let faulty = block_in_place(|| faulty_packs(&LedgerIndex::new(&self.0.node.view()), at))?;
         let mut is_done = true;
-        for (packs, hold) in [(suspect, Hold::Suspect), (faulty, Hold::Contract)] {
+        for (packs, reason) in [(suspect, PackHoldReason::SuspectedFalsification), (faulty, PackHoldReason::Quality)] {
             for chunk in packs.chunks(quarantines::BATCH_SIZE) {
-                is_done &= quarantines::quarantine(self.0, *member, chunk, hold).await?;
+                is_done &= quarantines::quarantine_for(self.0, *member, chunk, (Placement::SetAside, reason)).await?;
             }
         }
         Ok(is_done.then_some(()))

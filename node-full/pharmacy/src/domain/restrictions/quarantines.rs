@@ -13,7 +13,7 @@ use medproof_core::{
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
     leaf,
-    leaf::{Leaf, State},
+    leaf::{HoldFlags, Leaf, PriorState, State},
     state::Path,
 };
 use medproof_ledger::{
@@ -44,12 +44,23 @@ pub enum Hold {
 /// Quarantines those of `packs` that are in the member's stock and not yet in quarantine. Returns true once the ledger
 /// shows all of them in quarantine, and false if the caller must try again.
 pub async fn quarantine(submitter: Submitter<'_>, member: MemberId, packs: &[PackId], hold: Hold) -> Result<bool> {
-    let reason = match hold {
-        Hold::Suspect => PackHoldReason::SuspectedFalsification,
-        Hold::Notice => PackHoldReason::RecallExpected,
-        Hold::Contract => PackHoldReason::Quality,
+    let cause = match hold {
+        Hold::Suspect => (Placement::SetAside, PackHoldReason::SuspectedFalsification),
+        Hold::Notice => (Placement::Notice, PackHoldReason::RecallExpected),
+        Hold::Contract => (Placement::Block, PackHoldReason::Quality),
     };
-    quarantine_for(submitter, member, packs, (hold, reason)).await
+    quarantine_for(submitter, member, packs, cause).await
+}
+
+/// The meaning of a quarantine for the pack's place on the shelf.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Placement {
+    /// It stays there, and lifting the notice releases it.
+    Notice,
+    /// It stays there. A hold for its temperature is enough.
+    Block,
+    /// It is not on a shelf, which a hold for its temperature does not show.
+    SetAside,
 }
 
 /// Like [`quarantine`], with the reason that the ledger shows.
@@ -57,7 +68,7 @@ pub(crate) async fn quarantine_for(
     submitter: Submitter<'_>,
     member: MemberId,
     packs: &[PackId],
-    (hold, reason): (Hold, PackHoldReason),
+    (placement, reason): (Placement, PackHoldReason),
 ) -> Result<bool> {
     let mut free = Vec::new();
     for item in packs.iter().cloned().map(CanonicalItem::Pack) {
@@ -67,7 +78,7 @@ pub(crate) async fn quarantine_for(
     }
     let is_all = free.len() == packs.len();
     let guard = submitter.outbox.hold(&free).await?;
-    let items = block_in_place(|| prepare_quarantine(submitter.node, member, &free, hold))?;
+    let items = block_in_place(|| prepare_quarantine(submitter.node, member, &free, placement))?;
     if items.is_empty() {
         return Ok(is_all);
     }
@@ -207,19 +218,30 @@ pub(crate) fn is_quarantined(pack: &leaf::Pack) -> bool {
 }
 
 /// Selects the packs to quarantine, and notes whether lifting a notice may release them.
-fn prepare_quarantine(node: &Node, member: MemberId, packs: &[CanonicalItem], hold: Hold) -> Result<EventItems> {
+fn prepare_quarantine(
+    node: &Node,
+    member: MemberId,
+    packs: &[CanonicalItem],
+    placement: Placement,
+) -> Result<EventItems> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let mut items = EventItems::new(Capacity::Holder);
+    let is_needed = |pack: &leaf::Pack| match pack.prior {
+        Some(PriorState::Held { holds, .. }) if placement == Placement::SetAside => {
+            holds.bits() & HoldFlags::QUARANTINE == 0
+        }
+        _ => !is_quarantined(pack),
+    };
     node.db().write(member, |tx| {
         for item in packs {
             let CanonicalItem::Pack(pack) = item else { continue };
-            let added = add_if(&index, member, pack.clone(), |leaf| !is_quarantined(leaf), &mut items)?;
+            let added = add_if(&index, member, pack.clone(), is_needed, &mut items)?;
             let key = (member, pack.clone());
-            match (hold, added) {
-                (Hold::Suspect | Hold::Contract, _) => NOTICE_HOLDS.remove(tx, &key)?,
-                (Hold::Notice, Some(leaf)) => NOTICE_HOLDS.insert(tx, &key, &leaf.events.saturating_add(1))?,
-                (Hold::Notice, None) => {}
+            match (placement, added) {
+                (Placement::Block | Placement::SetAside, _) => NOTICE_HOLDS.remove(tx, &key)?,
+                (Placement::Notice, Some(leaf)) => NOTICE_HOLDS.insert(tx, &key, &leaf.events.saturating_add(1))?,
+                (Placement::Notice, None) => {}
             }
         }
         Ok(items)

@@ -20,7 +20,7 @@ pub fn book(
     request: &StockMoveRequest<RequestLine>,
     late: &LateEntry,
 ) -> Result<Vec<JournalEntry>, Problem> {
-    let lines = requests::resolve(node, booking, request.from.as_deref(), &request.lines)?;
+    let lines = requests::resolve_leaving(node, booking, request.from.as_deref(), &request.lines)?;
     let to = location(node, booking.member, request.to.as_deref())?;
     writer::commit(node, booking, EntryKind::Move, |journal| {
         append_move(node, journal, to, &lines, Some(late))?;

@@ -20,7 +20,7 @@ use crate::{
                     box_contents,
                     corrections::{Correction, Moment},
                     journal::{self, BATCH_ENTRIES},
-                    restatement::SHIFTS,
+                    restatement::REASSIGNED_BOXES,
                     scan,
                     scanned_boxes::{self, BOX_ENTRIES},
                     writer::{self, Booking, JournalWriter},
@@ -340,7 +340,7 @@ pub(super) fn rebook(journal: &mut JournalWriter<'_>, pack: &PackId, lot: &Lot) 
     }
     let root = Correction::root(journal.tx, member, number)?;
     let is_counted = |batch: &Batch| journal.count_after(batch, site, root).map(|count| count.is_some());
-    let is_reassigned = SHIFTS.contains(journal.tx, &(member, number))?;
+    let is_reassigned = REASSIGNED_BOXES.contains(journal.tx, &(member, number))?;
     for right in scan::in_stock(&journal.index, member, &pack.product, Some(lot))?.iter().filter(|_| !is_reassigned) {
         let stock = journal.stock(right, site)?;
         let has_box = stock.free() >= stock.contents.size() && !is_adjusted_since(journal, right, &taken)?;

@@ -53,7 +53,7 @@ pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Opt
     let (amount, goods) = handout.goods_from_pack(pack, amount)?;
     let key = DispensingKey::new(member, &call.id, &LedgerIndex::new(&node.view()).paths().pack(pack));
     handout.link_async(&key, &goods).await?;
-    let mark = block_in_place(|| Ok::<_, Problem>(missing_mark(&StockBook::open(node, member)?, member, pack)?))?;
+    let mark = block_in_place(|| Ok::<_, Problem>(missing_mark(StockBook::open(node, member)?.rows(), member, pack)?))?;
     let send = async {
         let _guard = submitter.outbox.hold(&[CanonicalItem::Pack(pack.clone())]).await?;
         if let Some(MissingMark { stocktake, .. }) = mark.filter(|_| !first.is_empty()) {
@@ -110,7 +110,7 @@ impl Job for MissingAgain<'_> {
             return Ok((day_of(node.clock().now()).0 > leaf.since.0 + MAX_UNDO_DAYS).then_some((*stocktake, false)));
         }
         // This waits for a late entry that is being sent, which may empty the pack.
-        let cause = (quarantines::Hold::Contract, PackHoldReason::Inspection);
+        let cause = (quarantines::Placement::SetAside, PackHoldReason::Inspection);
         quarantines::quarantine_for(self.0, *member, std::slice::from_ref(pack), cause).await?;
         let (is_in_stock, leaf) = read()?;
         Ok((is_in_stock && quarantines::is_quarantined(&leaf)).then_some((*stocktake, true)))
@@ -139,7 +139,7 @@ fn preparation(handout: &Handout<'_>, pack: &PackId, time_ms: u64) -> Result<Opt
     let refill = pack_counts::refill(&index, &(member, pack.clone()), time_ms)?;
     // A rest would still be missing.
     let is_all = units == booked.units;
-    let mark = missing_mark(&book, member, pack)?;
+    let mark = missing_mark(book.rows(), member, pack)?;
     let is_missing = is_all && mark.is_some_and(|mark| !mark.is_found);
     // The rest of an opened pack keeps its holds.
     let is_held_rest = !is_all && EffectiveState::of(&index, pack)?.is_some_and(|state| state.holds != 0);

@@ -43,7 +43,9 @@ use crate::{
         settings::{self, PharmacySettings},
         stock::{
             counted::{
-                service::{batch::Amount, dispensing::Demand, returned_boxes, scan::NamedBatch},
+                service::{
+                    batch::Amount, dispensing::Demand, returned_boxes, scan::NamedBatch, scanned_boxes::BOX_ENTRIES,
+                },
                 types::BatchName,
             },
             handover,
@@ -112,7 +114,8 @@ impl Handout<'_> {
         let index = LedgerIndex::new(&view);
         let pack = scanned_pack(&index, &self.request.code)?;
         let returned = || returned_boxes::available(&index, self.call.caller.member, &pack, Some(&self.call.id));
-        if self.request.location.is_some() && !self.may_mean_box() && returned()?.is_none() {
+        let was_counted = || BOX_ENTRIES.contains(&view, &(self.call.caller.member, pack.clone()));
+        if self.request.location.is_some() && !self.may_mean_box() && !was_counted()? && returned()?.is_none() {
             counted::refuse_location(self.request.location.as_deref())?;
         }
         Ok(Source::Pack(pack))

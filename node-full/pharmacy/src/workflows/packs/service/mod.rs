@@ -21,6 +21,7 @@ use crate::domain::{
     stock::{inventory::service::book::MOVEMENT_KINDS, notes::MovementNote},
     trade::service::orders::movement::OrderCheck,
 };
+use crate::workflows::stocktakes::service::booking::follow_surpluses;
 use entry::ParsedItem;
 pub use entry::RequestItem;
 use medproof_basics::{
@@ -101,6 +102,8 @@ pub async fn act<S: ActionParams<Error = Problem>>(
     let acted = action.act(&mut entries).await?;
     if kind == number::RECEIVE {
         ReturnInspection(submitter).resume().await;
+    } else if !matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY) {
+        follow_surpluses(submitter.node, action.call.caller.member);
     }
     Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
 }

@@ -53,7 +53,9 @@ pub(super) fn of_member(
             }
             let is_held = matches!(standing.state.known(), Some(State::Quarantined | State::Locked));
             match index.item(path)?.map(|row| row.name).filter(|_| is_held) {
-                Some(ItemId::Pack(pack)) if missing_mark(&book, member, &pack)?.is_some_and(|mark| !mark.is_found) => {
+                Some(ItemId::Pack(pack))
+                    if missing_mark(book.rows(), member, &pack)?.is_some_and(|mark| !mark.is_found) =>
+                {
                     counts.missing += 1
                 }
                 Some(ItemId::Pack(pack)) if is_set_aside(&book, member, &pack)? => counts.collected += 1,

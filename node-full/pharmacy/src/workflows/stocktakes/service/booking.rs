@@ -14,7 +14,7 @@ use crate::{
         restrictions::quarantines::keep_in_quarantine,
         stock::{
             counted as bulk,
-            counted::service::{Adjustment, Booking, batch::signed},
+            counted::service::{Adjustment, Booking, batch::signed, surplus_boxes},
             inventory::service::{
                 book::{BookedPack, Flow, Location, StockBook, mark_as_adjustment},
                 held_packs::{self, EffectiveState, MissingMark},
@@ -32,12 +32,13 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::{Digest, sha256},
-    identity::{PackId, Serial},
+    identity::{MemberId, PackId, Serial},
     leaf::Leaf,
 };
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, ItemReference},
+    node::Node,
 };
 use medproof_platform::{
     api::{names, problem::Problem},
@@ -114,6 +115,25 @@ impl Job for StocktakeBooking<'_> {
         let mut record = id.load(tx)?;
         record.stocktake.status = StocktakeStatus::Approved;
         Ok(id.save(tx, &record)?)
+    }
+
+    fn after_commit(&self, id: &StocktakeId) {
+        follow_surpluses(self.0.node, id.member);
+    }
+}
+
+/// Lets the surpluses that counts have found in packs follow their boxes. A failure is logged, and the next call retries.
+pub fn follow_surpluses(node: &Node, member: MemberId) {
+    let follow = || {
+        // A stocktake that has moved a box may be about to replace its surplus.
+        if !surplus_boxes::has_any(&node.view(), member)? || storage::BEING_BOOKED.all(&node.view()).first()?.is_some()
+        {
+            return Ok(());
+        }
+        block_in_place(|| surplus_boxes::follow(node, member))
+    };
+    if let Err(problem) = follow() {
+        tracing::error!(code = problem.code(), "a surplus has not followed its box");
     }
 }
 
@@ -340,7 +360,7 @@ impl BookingRun<'_> {
                 _ => itself(),
             }
         } else if self.record.stocktake.written_off.is_some() {
-            match held_packs::missing_mark(book, self.id.member, pack)? {
+            match held_packs::missing_mark(book.rows(), self.id.member, pack)? {
                 _ if matches!(booked.left_by, Some(Flow::WrittenOff | Flow::Adjusted)) => {
                     Step::Finish(Outcome::WrittenOff)
                 }

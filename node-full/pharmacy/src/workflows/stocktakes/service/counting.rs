@@ -89,7 +89,7 @@ pub fn add(
             let contents = contents.get(pack).copied().or(counted);
             let sscc = sscc.map(|sscc| sscc.digits()).or_else(|| earlier?.sscc);
             SCANS.insert(tx, &key, &Scan { position: book.position(), sscc, contents })?;
-            if let Some(mark) = held_packs::missing_mark(&book, id.member, pack)? {
+            if let Some(mark) = held_packs::missing_mark(book.rows(), id.member, pack)? {
                 MissingMark { is_found: true, ..mark }.save(tx, id.member, pack)?;
             }
         }

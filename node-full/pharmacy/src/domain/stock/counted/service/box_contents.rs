@@ -3,7 +3,7 @@
 use super::{
     batch::{Batch, signed},
     returned_boxes::{self, RELEASED},
-    reversal,
+    reversal, surplus_boxes,
     writer::JournalWriter,
 };
 use crate::domain::{
@@ -53,7 +53,8 @@ pub(crate) fn follow(node: &Node, journal: &mut JournalWriter<'_>, pack: &PackId
             if released > Some(given) && since.iter().any(|it| it.units_at(contents.size()) < 0) {
                 mixes.push((batch.clone(), since));
             }
-            let mut parts = vec![(SiteId(entry.site), released.unwrap_or(0).saturating_sub(twice), None)];
+            let site = surplus_boxes::site_of(tx, &key)?.unwrap_or(SiteId(entry.site));
+            let mut parts = vec![(site, released.unwrap_or(0).saturating_sub(twice), None)];
             for site in batch.sites(tx, booking.member)? {
                 let holds = journal.holds_at(&batch, site)?.into_iter();
                 let its =

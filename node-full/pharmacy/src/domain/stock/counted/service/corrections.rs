@@ -204,6 +204,16 @@ impl JournalWriter<'_> {
         Moment::of_entry(self.tx, member, number)?.next_count(self.tx, &(batch.key(member), site))
     }
 
+    /// Sums the losses that the approved counts since the entry `number` have found.
+    pub(super) fn missed_since(&self, line @ (batch, site): (&Batch, SiteId), number: u64) -> Result<u64, Problem> {
+        let mut missed = 0;
+        for key in COUNTS.under(self.tx, &(batch.key(self.booking.member), site)).keys() {
+            let key = key?;
+            missed += if key.2 >= number { self.difference_of(line, &key)?.min(0).unsigned_abs() } else { 0 };
+        }
+        Ok(missed)
+    }
+
     /// Runs `book` with the number of its first entry, and marks its entries as late.
     pub(super) fn book_late<T>(
         &mut self,

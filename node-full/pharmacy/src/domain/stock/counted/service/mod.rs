@@ -33,6 +33,7 @@ pub mod sales;
 pub(crate) mod scan;
 pub(crate) mod scanned_boxes;
 pub(crate) mod surplus;
+pub(crate) mod surplus_boxes;
 pub(crate) mod suspect_boxes;
 pub(crate) mod totals;
 mod verify;

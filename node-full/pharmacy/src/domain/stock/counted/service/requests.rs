@@ -5,22 +5,25 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, return_orders, scan,
+    location, return_orders, returned_boxes, scan,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
     controlled,
-    restrictions::stock_holds,
+    medicines::service::own,
+    restrictions::stock_holds::{self, StoredHold},
+    scanned,
     stock::counted::types::{EntryKind, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
     stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
-use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
-use medproof_platform::api::{invalid, problem::Problem};
+use medproof_core::identity::MemberId;
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
+use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
 
 /// Books a move.
 pub fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest<RequestLine>) -> Booked {
-    let lines = resolve(node, origin, request.from.as_deref(), &request.lines)?;
+    let lines = resolve_leaving(node, origin, request.from.as_deref(), &request.lines)?;
     booking::transfer(node, origin, location(node, origin.member, request.to.as_deref())?, &lines)
 }
 
@@ -36,7 +39,7 @@ pub fn write_off_as_of(
     request: &StockWriteOffRequest<RequestLine>,
     late: Option<&LateEntry>,
 ) -> Booked {
-    let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
+    let lines = resolve_leaving(node, origin, request.location.as_deref(), &request.lines)?;
     require_countersigner(node, origin, &lines)?;
     writer::commit(node, origin, EntryKind::WriteOff, |journal| {
         booking::append_write_off(journal, &request.reason, &lines, late)
@@ -55,7 +58,7 @@ pub fn return_as_of(
     request: &StockDeliveryRequest<RequestLine>,
     late: Option<&LateEntry>,
 ) -> Booked {
-    let lines = resolve(node, origin, request.location.as_deref(), &request.lines)?;
+    let lines = resolve_leaving(node, origin, request.location.as_deref(), &request.lines)?;
     require_countersigner(node, origin, &lines)?;
     let delivery = delivery(request).checked()?;
     let purchase = delivery.order.as_ref().map(|order| Purchase::find(node, origin.member, order)).transpose()?;
@@ -104,6 +107,71 @@ fn delivery(request: &StockDeliveryRequest<RequestLine>) -> Delivery {
     Delivery { supplier: supplier.clone(), delivery_note: delivery_note.clone(), order: order.clone() }
 }
 
+/// Warns if a line takes free units and leaves held ones, which staff are more likely to remove. Call it before booking.
+pub fn hold_warning(node: &Node, origin: Booking<'_>, place: Option<&str>, lines: &[RequestLine]) -> Option<Warning> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let leaves_held = |line: &BookedLine| -> Result<bool, Problem> {
+        let stock = Batch::find(&index, &line.product, &line.lot)?.stock(&view, &index, origin.member, line.site)?;
+        Ok(stock.held > 0 && stock.free() > 0 && stock.taken(line.amount)?.unsigned_abs() < stock.units)
+    };
+    let lines = resolve_leaving(node, origin, place, lines).ok()?;
+    let mut unnamed = lines.iter().filter(|line| line.hold.is_none() && line.scanned_box.is_none());
+    unnamed.any(|line| leaves_held(line).unwrap_or(false)).then_some(Warning::PartOnHold)
+}
+
+/// Like [`resolve`], where the code of a box that a patient has brought back means the units in it.
+pub(crate) fn resolve_leaving(
+    node: &Node,
+    origin: Booking<'_>,
+    place: Option<&str>,
+    lines: &[RequestLine],
+) -> Result<Vec<BookedLine>, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut named = Vec::new();
+    for line in lines.iter().take(MAX_LINES + 1) {
+        named.push(returned_box_line(&index, origin.member, line)?.unwrap_or_else(|| line.clone()));
+    }
+    resolve(node, origin, place, &named)
+}
+
+/// Names the units of a returned box by their batch and hold. One pack means all of them.
+fn returned_box_line(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    line: &RequestLine,
+) -> Result<Option<RequestLine>, Problem> {
+    let scan = line.code.as_deref().filter(|_| line.product.is_none()).map(|code| scanned::subject(index, code));
+    let Some(Ok(ItemReference::Pack(pack))) = scan else { return Ok(None) };
+    let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
+    let held = stock_holds::on_returned_box(index, member, &pack)?
+        .filter(|it| line.hold.as_ref().is_none_or(|id| *id == it.id));
+    let (batch, units, hold) = match held {
+        Some(StoredHold { id, lot: Some(lot), part: Some(part), .. }) => {
+            let Some(batch) = scan::in_stock(index, member, &pack.product, Some(&names::lot(&lot)?))?.pop() else {
+                return Ok(None);
+            };
+            let units = part.units(own::batch_contents(index.view(), index, &batch.key(member))?.size());
+            (batch, units, Some(id))
+        }
+        _ => match returned_boxes::available(index, member, &pack, None)? {
+            Some((batch, units)) => (batch, units, line.hold.clone()),
+            None => return Ok(None),
+        },
+    };
+    let is_opened = units < own::batch_contents(index.view(), index, &batch.key(member))?.size();
+    let rest = u32::try_from(units).ok().filter(|_| is_opened && line.quantity == 1 && line.loose_units.is_none());
+    Ok(Some(RequestLine {
+        code: None,
+        product: Some(names::product_text(&batch.product)),
+        lot: Some(batch.lot.as_str().to_owned()),
+        quantity: if rest.is_some() { 0 } else { line.quantity },
+        loose_units: rest.or(line.loose_units),
+        hold,
+    }))
+}
+
 /// Finds the batch of each line.
 pub(crate) fn resolve(
     node: &Node,
@@ -119,8 +187,8 @@ pub(crate) fn resolve(
     let stock_line = |line: &RequestLine| -> Result<BookedLine, Problem> {
         let named = line.name().find_counted(&index, origin.member, site)?;
         let amount = Amount { packs: line.quantity, loose: line.loose_units.unwrap_or(0).into() };
-        let scanned = line.name().code.map(|code| scan::unrecorded_pack(&index, code)).transpose()?.flatten();
-        let scanned_box = scanned.map(|(pack, _)| pack);
+        let unrecorded = line.name().code.map(|code| scan::unrecorded_pack(&index, code)).transpose()?.flatten();
+        let scanned_box = unrecorded.map(|(pack, _)| pack);
         let on_box =
             scanned_box.as_ref().map(|pack| stock_holds::on_box(&index, origin.member, pack)).transpose()?.flatten();
         let hold = line.hold.clone().or(on_box.map(|hold| hold.id));

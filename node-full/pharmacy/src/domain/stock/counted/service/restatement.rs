@@ -196,7 +196,7 @@ impl JournalWriter<'_> {
         self.half_shift((right, site), (taken, size), reason)?;
         let number = self.append(taken.kind, right, site, -size, details)?;
         self.mark(number, taken, (false, reason))?;
-        SHIFTS.insert(self.tx, &(self.booking.member, number), &())?;
+        REASSIGNED_BOXES.insert(self.tx, &(self.booking.member, number), &())?;
         Ok(number)
     }
 
@@ -210,8 +210,10 @@ impl JournalWriter<'_> {
         let key = (self.booking.member, number);
         let original = Correction::root(self.tx, key.0, entry.number)?;
         CORRECTIONS.insert(self.tx, &key, &Correction { original, change: 0, is_amendment: true })?;
-        if SHIFTS.contains(self.tx, &(key.0, entry.number))? {
-            SHIFTS.insert(self.tx, &key, &())?;
+        for table in [SHIFTS, REASSIGNED_BOXES] {
+            if table.contains(self.tx, &(key.0, entry.number))? {
+                table.insert(self.tx, &key, &())?;
+            }
         }
         Ok(RESTATEMENTS.insert(self.tx, &key, &(is_cancellation, reason.to_owned()))?)
     }
@@ -246,5 +248,7 @@ fn resized(units: i64, sizes: [u64; 2]) -> i64 {
 
 /// The entries of restatements: whether each cancels the newest live entry, and the reason.
 pub(crate) const RESTATEMENTS: Table<(MemberId, u64), (bool, String)> = Table::new("stock-restatement");
-/// The adjustments that only move units between two batches, and the entries of boxes that needed them.
+/// The adjustments that only move units between two batches.
 pub(crate) const SHIFTS: Table<(MemberId, u64), ()> = Table::new("stock-shift");
+/// The entries of boxes whose batch was corrected without changing the stock of either batch.
+pub(crate) const REASSIGNED_BOXES: Table<(MemberId, u64), ()> = Table::new("stock-reassigned-box");

@@ -6,7 +6,7 @@ use super::{
     pack_counts::{self, CountMark, PACK_COUNTS},
     returned_boxes, scan,
     scanned_boxes::BOX_ENTRIES,
-    totals,
+    surplus_boxes, totals,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -66,6 +66,7 @@ impl JournalWriter<'_> {
             &key,
             &Surplus { line, units: signed(units), explained: 0, mark, size: history.full },
         )?;
+        self.note_surplus(&key, site, units)?;
         returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?;
         self.hold_found(&batch.product)
     }
@@ -106,7 +107,8 @@ fn explain_contents(
     key @ (member, pack): &(MemberId, PackId),
     surplus: Surplus,
 ) -> Result<i64, Problem> {
-    let ((_, product, lot), site) = surplus.line.clone();
+    let ((_, product, lot), counted_at) = surplus.line.clone();
+    let site = surplus_boxes::site_of(journal.tx, key)?.unwrap_or(counted_at);
     let batch = Batch::find(&journal.index, &product, &lot)?;
     let growth = i64::from(HistoryReader::new(&journal.index).read(pack)?.full) - i64::from(surplus.size);
     let explained = (surplus.mark.refill(&journal.index, key)? + growth).clamp(0, surplus.units);

@@ -3,7 +3,6 @@
 //! A leaf says that a pack is on hold, but not why, and the index cannot list such leaves. So the node notes each pack
 //! that a hold event covered, and drops the note once the pack's leaves no longer show that hold.
 
-use super::book::StockBook;
 use crate::domain::restrictions::arrivals;
 use medproof_basics::{
     clock::day_of,
@@ -140,10 +139,10 @@ fn add_awaited_quarantines(
 }
 
 /// Returns the mark of a pack that is still in the quarantine into which a stocktake put it.
-pub(crate) fn missing_mark(book: &StockBook, member: MemberId, pack: &PackId) -> Result<Option<MissingMark>> {
-    let Some(mark) = MISSING.get(book.rows(), &(member, pack.clone()))? else { return Ok(None) };
-    let Some(note) = NOTES.get(book.rows(), &(pack.clone(), HoldFlags::QUARANTINE))? else { return Ok(None) };
-    let is_quarantined = EffectiveState::of(&book.index(), pack)?.is_some_and(|state| state.is_quarantined());
+pub(crate) fn missing_mark(rows: &Projected, member: MemberId, pack: &PackId) -> Result<Option<MissingMark>> {
+    let Some(mark) = MISSING.get(rows, &(member, pack.clone()))? else { return Ok(None) };
+    let Some(note) = NOTES.get(rows, &(pack.clone(), HoldFlags::QUARANTINE))? else { return Ok(None) };
+    let is_quarantined = EffectiveState::of(&rows.index(), pack)?.is_some_and(|state| state.is_quarantined());
     Ok(Some(mark).filter(|mark| is_quarantined && note.position < mark.position))
 }
 

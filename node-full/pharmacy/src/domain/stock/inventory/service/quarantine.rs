@@ -26,7 +26,7 @@ pub fn list(node: &Node, member: MemberId, page: Page) -> Result<QuarantineList,
     held.sort_by_cached_key(|held| held.notes.iter().map(|note| since(held, note)).min());
     let (total, mut packs) = (held.len(), Vec::new());
     for held in page.of(held) {
-        let mark = held_packs::missing_mark(&book, member, &held.pack)?;
+        let mark = held_packs::missing_mark(book.rows(), member, &held.pack)?;
         let booked = book.pack(&held.pack)?.filter(|booked| booked.is_on_hand());
         let is_suspect = boxes::is_under_suspicion(&book.index(), member, &held.pack)?;
         packs.push(HeldPack {
