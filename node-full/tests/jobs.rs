@@ -404,3 +404,38 @@ async fn a_missing_pack_stays_blocked_after_a_crash_in_the_undo_of_its_late_entr
         copy.stop_consensus().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn overlapping_deliveries_from_an_outage_count_each_pack_once() {
+    // The second receipt of a counted batch under one delivery note is refused after its packs have been recorded.
+    for has_counted in [false, true] {
+        let mut node = stocked(1).await;
+        order(&node, json!([{ "product": AMOXICILLIN, "quantity": 9 }, { "product": SALINE, "quantity": 9 }])).await;
+        let receipts =
+            async |node: &TestNode| get(node, ME, "/v1/goods-in").await["receipts"].as_array().unwrap().clone();
+        let delivery = |own: &str| {
+            let medicine = json!({ "name_en": "Amoxicillin", "pack_size": "10 capsules" });
+            let mut lines =
+                Vec::from(["BOTH", own].map(|it| json!({ "code": pack(AMOXICILLIN, "A", it), "medicine": medicine })));
+            lines.extend(has_counted.then(|| saline("B", 2)));
+            json!({ "order": "PO-1", "delivery_note": "DN-1", "lines": lines })
+        };
+        node.stop_consensus().await;
+        for (stored, own) in ["FIRST", "SECOND"].into_iter().enumerate() {
+            tokio::select! {
+                it = async { node.call("POST", "/v1/goods-in", Some(&token(&node, ME)), &delivery(own).to_string()).await } => panic!("{}", it.text()),
+                () = async { while receipts(&node).await.len() == stored { tokio::task::yield_now().await } } => {}
+            }
+        }
+        let node = node.restarted().await;
+        node.app.services.resume_jobs().await;
+        let all = receipts(&node).await;
+        let lines = all.iter().flat_map(|it| it["lines"].as_array().unwrap()).filter(|it| it["action"] != "in-stock");
+        let counted = 2 * u64::from(has_counted);
+        assert_eq!(lines.map(|it| it["packs"].as_u64().unwrap()).sum::<u64>(), 3 + counted, "{all:?}");
+        assert_eq!(received(&node).await, json!([[3], [counted]]));
+        assert!(all.iter().all(|it| it["is_complete"] == true), "{all:?}");
+        let partial = all.iter().filter(|it| it["warnings"].to_string().contains("partly-received"));
+        assert_eq!(partial.count(), usize::from(has_counted));
+    }
+}

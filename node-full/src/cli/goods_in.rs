@@ -245,6 +245,11 @@ fn list(output: &Printer, node: &NodeClient, before: Option<u64>) -> Result<Comm
     let view = node.get("/v1/goods-in", before.as_deref().map(|number| ("before", number)).as_slice())?;
     let row = |receipt: GoodsReceipt| {
         let new = receipt.lines.iter().filter(|line| line.action != ReceiptAction::InStock);
+        let status = match receipt.is_complete {
+            true if receipt.is_partial() => "goods-in.partly-received",
+            true => "goods-in.complete",
+            false => "goods-in.incomplete",
+        };
         [
             receipt.number.to_string(),
             clock::format_day(clock::day_in(&jiff::tz::TimeZone::system(), UnixMillis(receipt.time_ms))),
@@ -252,7 +257,7 @@ fn list(output: &Printer, node: &NodeClient, before: Option<u64>) -> Result<Comm
             receipt.delivery_note.unwrap_or_default(),
             receipt.order.unwrap_or_default(),
             new.map(|line| line.packs).sum::<u64>().to_string(),
-            output.phrase(if receipt.is_complete { "goods-in.complete" } else { "goods-in.incomplete" }, &[]),
+            output.phrase(status, &[]),
         ]
     };
     let rows = typed::<GoodsReceiptPage>(&view)?.receipts.into_iter().map(row);

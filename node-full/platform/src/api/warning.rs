@@ -77,6 +77,8 @@ pub enum Warning {
     RecallReported,
     /// The pack's serial has been reported as suspect, and its alert is still open.
     SuspectPack,
+    /// The rest of the delivery was refused after these packs had been received. Send it again for the rest.
+    PartlyReceived,
 }
 
 impl Warning {

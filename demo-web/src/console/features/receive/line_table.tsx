@@ -146,6 +146,7 @@ const dayText = (day: number | null): string =>
 
 const PAGE_SIZE = 10;
 const WARNINGS = [
+  "partly-received",
   "blocked-return",
   "suspect-pack",
   "recall-reported",

@@ -134,6 +134,11 @@ export const MESSAGES = defineMessages({
     "This supplier has an open order for these goods. This delivery was not counted for it.",
     "该供应商尚有这些药品的未完成订单，本次入库未计入该订单。",
   ],
+  "warning.partly-received": [
+    "Only the packs on this receipt were received. The rest was refused: scan the delivery again to see why.",
+    "仅本入库单所列药品已入库，其余被拒绝入库。请重新扫描该批到货，查看原因。",
+  ],
+  partlyReceived: ["Partly received", "部分入库"],
   enterDetails: ["Enter details", "补充信息"],
   edit: ["Edit", "修改"],
   view: ["View", "查看"],

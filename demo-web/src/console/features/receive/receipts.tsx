@@ -103,10 +103,12 @@ export function Receipts(): ReactNode {
   );
 }
 
-function ReceiptStatus({ receipt: { is_complete: isComplete, corrections, lines } }: { receipt: Receipt }): ReactNode {
+function ReceiptStatus({ receipt }: { receipt: Receipt }): ReactNode {
+  const { is_complete: isComplete, corrections, lines, warnings } = receipt;
   const t = useMessages(MESSAGES);
   const correction = useMessages(CORRECTION);
   if (!isComplete) return <StatusTag tone="warning">{t("interrupted")}</StatusTag>;
+  if (warnings?.includes("partly-received")) return <StatusTag tone="warning">{t("partlyReceived")}</StatusTag>;
   if (!corrections?.length) return <StatusTag tone="success">{t("receiptComplete")}</StatusTag>;
   const isReversed = lines.every(({ action, quantity }) => action === "in-stock" || quantity?.value === 0);
   return <StatusTag tone="neutral">{correction(isReversed ? "reversed" : "corrected")}</StatusTag>;
@@ -121,6 +123,7 @@ export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
   return (
     <>
       {!receipt.is_complete && <p>{t("interruptedHint")}</p>}
+      {receipt.warnings?.includes("partly-received") && <p>{t("warning.partly-received")}</p>}
       <DataTable
         rows={receipt.lines}
         rowKey={(line) => receipt.lines.indexOf(line)}

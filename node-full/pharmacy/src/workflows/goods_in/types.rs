@@ -358,3 +358,10 @@ pub struct ReceiptReference {
     /// The number of the order.
     pub order: Option<String>,
 }
+
+impl GoodsReceipt {
+    /// Returns true if the rest of its delivery was refused.
+    pub fn is_partial(&self) -> bool {
+        self.warnings.contains(&Warning::PartlyReceived)
+    }
+}

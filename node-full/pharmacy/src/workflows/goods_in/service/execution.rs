@@ -5,13 +5,16 @@
 //! ```
 //!
 //! Each step plans again from the ledger, so it skips what an earlier attempt has done. If the rules refuse a step, for
-//! example after a recall, the job ends and the receipt stays incomplete until the delivery is sent again.
+//! example after a recall, the job ends. The receipt then keeps the packs that have arrived. Without any, it stays
+//! incomplete until the delivery is sent again.
 
 use super::{
-    Source, advices, contracts, counted, events, find_purchase, is_off_ledger,
+    Source, advices,
+    arrived::ArrivedPacks,
+    contracts, counted, events, find_purchase, is_off_ledger,
     plan::Plan,
     receipts,
-    receipts::{RECEIPTS, StoredReceipt},
+    receipts::{BY_BATCH, RECEIPTS, StoredReceipt},
     require_ready, throttle,
 };
 use crate::{
@@ -82,6 +85,7 @@ pub struct Progress {
     override_reason: Option<String>,
     countersigner: Option<String>,
     source: Source,
+    arrived: ArrivedPacks,
     /// The delivery's plan, or the refusal that ended it.
     plan: Result<Plan, Problem>,
 }
@@ -127,8 +131,11 @@ pub(super) async fn complete(
     let job = Receiving { requested_in: Some(language), ..Receiving::new(submitter) };
     job::run(db, &job, &key).await?;
     let stored = RECEIPTS.require(&db.read(), &key)?;
-    if !stored.receipt.is_complete {
-        return Err(job.refusal.into_inner().unwrap_or_else(|| Problem::new(Code::NodeBusy).retry_after_s(1)));
+    match (job.refusal.into_inner(), stored.receipt.is_complete) {
+        (Some(refusal), true) => return Err(refusal.advise("advice.partly-received").with("number", key.1)),
+        (Some(refusal), false) => return Err(refusal),
+        (None, false) => return Err(Problem::new(Code::NodeBusy).retry_after_s(1)),
+        (None, true) => {}
     }
     if stored.resumed_ms.is_some() {
         db.write(key.0, |tx| {
@@ -150,10 +157,11 @@ impl Job for Receiving<'_> {
     }
 
     async fn advance(&self, key: &ReceiptKey, intent: &Intent) -> Result<Option<Progress>, Problem> {
-        let id = Digest(RECEIPTS.require(&self.submitter.node.view(), key)?.id);
+        let node = self.submitter.node;
+        let stored = RECEIPTS.require(&node.view(), key)?;
         let caller =
             Caller { subject: intent.subject.clone(), member: key.0, staff: intent.staff.clone(), purpose: None };
-        let call = MemberRequest { caller: &caller, role: intent.role.as_deref(), id };
+        let call = MemberRequest { caller: &caller, role: intent.role.as_deref(), id: Digest(stored.id) };
         let contract_override = intent.contract_override.as_ref();
         let contract_override = contract_override
             .map(|(ids, reason)| OverrideRequest::new(ids.iter().copied().map(ContractId).collect(), reason));
@@ -162,9 +170,12 @@ impl Job for Receiving<'_> {
             Err(problem) if problem.is_server_error() => return Err(problem),
             plan => plan,
         };
-        let purchase = block_in_place(|| find_purchase(self.submitter.node, key.0, &intent.delivery))?;
+        let purchase = block_in_place(|| find_purchase(node, key.0, &intent.delivery))?;
+        let arrived =
+            block_in_place(|| ArrivedPacks::find(&LedgerIndex::new(&node.view()), key.0, &intent.delivery, &stored))?;
         Ok(Some(Progress {
             purchase,
+            arrived,
             override_reason: intent.delivery.override_reason.clone(),
             source: intent.source,
             countersigner: intent.countersigner.clone(),
@@ -175,12 +186,15 @@ impl Job for Receiving<'_> {
     fn finish(&self, tx: &Transaction<'_>, key: &ReceiptKey, progress: Progress) -> Result<(), Problem> {
         let stored = RECEIPTS.require(tx, key)?;
         let request = Digest(stored.id);
-        let book = || tx.savepoint(|tx| self.book(tx, key, stored, &progress));
+        let book = || tx.savepoint(|tx| self.book(tx, key, stored.clone(), &progress));
         match countersigner::sync_scope(progress.countersigner.clone(), book) {
             Err(refusal) if !refusal.is_server_error() => {
-                tracing::warn!(receipt = key.1, code = refusal.code(), "a goods receipt stays incomplete");
+                tracing::warn!(receipt = key.1, code = refusal.code(), "a delivery was refused after its check");
                 self.refusal.get_or_init(|| refusal);
-                progress.purchase.map_or(Ok(()), |purchase| purchase.release(tx, &request))
+                progress.purchase.iter().try_for_each(|purchase| purchase.release(tx, &request))?;
+                // An import sends its parts again under the same IDs, and so completes their receipts.
+                let is_kept = progress.arrived.count() > 0 && matches!(progress.source, Source::GoodsIn | Source::Late);
+                if is_kept { self.book_arrived(tx, key, stored, &progress) } else { Ok(()) }
             }
             booked => booked,
         }
@@ -231,8 +245,11 @@ impl<'a> Receiving<'a> {
         let (member, _) = *key;
         let request = Digest(stored.id);
         let now = self.submitter.node.clock().now();
-        plan.own.save(tx, &LedgerIndex::new(&self.submitter.node.view()), (member, now))?;
+        let view = self.submitter.node.view();
+        plan.own.save(tx, &LedgerIndex::new(&view), (member, now))?;
+        progress.arrived.mark_others(&LedgerIndex::new(&view), &mut stored)?;
         receipts::index_goods(tx, *key, plan)?;
+        receipts::index_packs(tx, *key, &progress.arrived.scanned)?;
         let GoodsReceipt { supplier, delivery_note, order, staff, .. } = stored.receipt.clone();
         let papers = bulk::Delivery { supplier, delivery_note, order };
         let booking = bulk::Booking { member, staff: &staff, request };
@@ -240,20 +257,54 @@ impl<'a> Receiving<'a> {
             counted::book(self.submitter.node, journal, &papers, plan, progress.source)
         })?;
         entries.iter().try_for_each(|entry| RECEIPT_OF_ENTRY.insert(tx, &(member, entry.number), &request))?;
-        mark_scanned(tx, member, &stored.receipt)?;
         alert_to_reports(tx, self.submitter.node, member, plan)?;
-        let goods = ordered_goods(&stored.receipt)?;
-        if let Some(purchase) = progress.purchase.as_ref().filter(|_| !goods.is_empty()) {
-            purchase.book_receipt(tx, &request, &goods, progress.override_reason.as_deref())?;
-            purchase.link_packs(tx, &packs_id(member, &request), std::mem::take(&mut stored.ordered_packs))?;
-        }
         for (error, reason) in &plan.overridden {
             record_objection(tx, self.submitter.node, member, error, reason.clone())?;
         }
-        stored.receipt.is_complete = true;
         stored.resumed_ms = self.requested_in.is_none().then_some(now.0);
-        Ok(RECEIPTS.insert(tx, key, &stored)?)
+        save_complete(tx, key, stored, progress)
     }
+
+    /// Completes a refused receipt with the packs that it has received.
+    fn book_arrived(
+        &self,
+        tx: &Transaction<'_>,
+        key: &ReceiptKey,
+        mut stored: StoredReceipt,
+        progress: &Progress,
+    ) -> Result<(), Problem> {
+        progress.arrived.remove_others(&LedgerIndex::new(&self.submitter.node.view()), &mut stored)?;
+        for line in &mut stored.receipt.lines {
+            // The issue to wards is the last step on the ledger.
+            line.ward = line.ward.filter(|_| progress.plan.is_ok());
+            BY_BATCH.insert(tx, &(key.0, names::product(&line.product)?, names::lot(&line.lot)?, key.1), &())?;
+        }
+        receipts::index_packs(tx, *key, &progress.arrived.scanned)?;
+        stored.receipt.warnings.push(Warning::PartlyReceived);
+        save_complete(tx, key, stored, progress)
+    }
+}
+
+/// Books a receipt's goods without a shipment on its order, and stores it as complete.
+fn save_complete(
+    tx: &Transaction<'_>,
+    key @ (member, _): &ReceiptKey,
+    mut stored: StoredReceipt,
+    progress: &Progress,
+) -> Result<(), Problem> {
+    let request = Digest(stored.id);
+    mark_scanned(tx, *member, &stored.receipt)?;
+    let goods = ordered_goods(&stored.receipt)?;
+    match &progress.purchase {
+        Some(purchase) if goods.is_empty() => purchase.release(tx, &request)?,
+        Some(purchase) => {
+            purchase.book_receipt(tx, &request, &goods, progress.override_reason.as_deref())?;
+            purchase.link_packs(tx, &packs_id(*member, &request), std::mem::take(&mut stored.ordered_packs))?;
+        }
+        None => {}
+    }
+    stored.receipt.is_complete = true;
+    Ok(RECEIPTS.insert(tx, key, &stored)?)
 }
 
 /// Raises the alerts that the member has missed, because it had none of a batch when its recall was reported.

@@ -10,6 +10,7 @@
 
 pub mod adapters;
 mod advices;
+mod arrived;
 mod checks;
 mod contracts;
 mod controlled;

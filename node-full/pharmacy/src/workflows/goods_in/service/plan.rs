@@ -5,20 +5,24 @@ use super::{
     checks::LotSpellings,
     line::{Goods, ParsedLine, parse_line},
     own_facts::OwnFacts,
-    recalls::RecallCache,
 };
-use crate::domain::{stock::counted::service::batch::Batch, trade::service::returns};
 use crate::{
     domain::{
         medicines::service::MAX_TEXT_BYTES,
         restrictions::{
-            arrivals, reported_serials,
-            usability::{Purpose, Usability},
+            arrivals,
+            letters::types::RecallLetter,
+            reported_serials,
+            usability::{Purpose, RecalledSerials, Usability},
         },
         stock::counted::{
             service as bulk,
-            service::{batch::Amount, location},
+            service::{
+                batch::{Amount, Batch},
+                location,
+            },
         },
+        trade::service::returns,
     },
     workflows::goods_in::types::{DeliveryLine, MedicineDetails, NewDelivery, ReceiptAction},
 };
@@ -48,7 +52,7 @@ use medproof_rules::{
     body::{OUTSIDE, SiteId},
 };
 use std::{
-    collections::{BTreeMap, HashSet},
+    collections::{BTreeMap, HashMap, HashSet},
     num::{NonZeroU16, NonZeroU32},
 };
 
@@ -192,6 +196,15 @@ pub(super) struct Planner<'a> {
     pub(super) recalls: RecallCache,
     /// The batches that passed [`Self::require_receivable`].
     receivable: HashSet<(ProductCode, Lot)>,
+}
+
+/// The results for earlier lines. A delivery has many packs of few batches.
+#[derive(Default)]
+pub(super) struct RecallCache {
+    pub(super) serials: HashMap<ProductCode, RecalledSerials>,
+    pub(super) warnings: HashMap<(ProductCode, Lot), Option<Warning>>,
+    pub(super) reported: HashMap<(ProductCode, Lot), bool>,
+    pub(super) letters: Option<Vec<RecallLetter>>,
 }
 
 /// The findings about the line that is being planned.

@@ -7,9 +7,9 @@ use super::{
 use crate::{
     domain::restrictions::{
         boxes, goods,
-        letters::{store, types::RecallLetter, unidentified},
+        letters::{store, unidentified},
         notices,
-        usability::{RecalledSerials, Restriction},
+        usability::Restriction,
     },
     workflows::goods_in::types::DeliveryLine,
 };
@@ -19,16 +19,6 @@ use medproof_core::{
     info::ProductInfo,
 };
 use medproof_platform::api::{problem::Problem, warning::Warning};
-use std::collections::HashMap;
-
-/// The results for earlier lines. A delivery has many packs of few batches.
-#[derive(Default)]
-pub(super) struct RecallCache {
-    serials: HashMap<ProductCode, RecalledSerials>,
-    warnings: HashMap<(ProductCode, Lot), Option<Warning>>,
-    reported: HashMap<(ProductCode, Lot), bool>,
-    letters: Option<Vec<RecallLetter>>,
-}
 
 impl Planner<'_> {
     /// Refuses a suspect or recalled box, and gives a box the batch that it was scanned with before. A suspect that the

@@ -65,7 +65,7 @@ pub(crate) const RECEIPTS: Table<(MemberId, u64), Json<StoredReceipt>> = Table::
 const BY_CONTENT: Table<(MemberId, Digest), (MemberId, u64)> = Table::new("goods-receipt-content");
 const MAX_PAGE: usize = 200;
 
-/// Notes the receipt of a delivery's batches and packs.
+/// Notes the receipt of a delivery's batches and sample boxes, and of packs that were in stock without one.
 pub(super) fn index_goods(tx: &Transaction<'_>, (member, number): (MemberId, u64), plan: &Plan) -> Result {
     plan.own.boxes.keys().try_for_each(|pack| BY_SAMPLE.insert(tx, &(member, pack.clone()), &number))?;
     for line in &plan.lines {
@@ -74,11 +74,16 @@ pub(super) fn index_goods(tx: &Transaction<'_>, (member, number): (MemberId, u64
         }
         let Some(pack) = line.goods.as_ref().and_then(Goods::pack) else { continue };
         let key = (member, pack);
-        if !matches!(line.outcome, Ok(ReceiptAction::InStock)) || !BY_PACK.contains(tx, &key)? {
+        if matches!(line.outcome, Ok(ReceiptAction::InStock)) && !BY_PACK.contains(tx, &key)? {
             BY_PACK.insert(tx, &key, &number)?;
         }
     }
     Ok(())
+}
+
+/// Notes the receipt with which packs have arrived.
+pub(super) fn index_packs(tx: &Transaction<'_>, (member, number): (MemberId, u64), packs: &[PackId]) -> Result {
+    packs.iter().try_for_each(|pack| BY_PACK.insert(tx, &(member, pack.clone()), &number))
 }
 
 /// Lists the newest receipts of a batch.
