@@ -63,6 +63,13 @@ fn a_recall_is_closed_only_on_current_figures() {
     hospital.json(&format!("pack quarantine {}", hospital.scan("A1")));
     hospital.json(&format!("recall complete {batch}"));
     regulator.wait_for_output(&format!("recall progress {batch} --as regulator"), "declared");
+    let is_current = |_| {
+        std::thread::sleep(std::time::Duration::from_millis(1_500));
+        let since_ms = jiff::Timestamp::now().as_millisecond() - 1_000;
+        let progress = regulator.json(&format!("recall progress {batch} --as regulator"));
+        progress["holders"].as_array().unwrap().iter().any(|it| it["reported_ms"].as_i64() >= Some(since_ms))
+    };
+    wait_until("each call has new figures", || (0..3).all(is_current));
     net.send_command("stop 2");
     assert!(regulator.output(&close).contains("did not answer just now: 1"));
     net.send_command("start 2");

@@ -64,9 +64,7 @@ pub(crate) async fn progress(
     target: Query<TargetParams>,
 ) -> Result<Response, Problem> {
     let (caller, (product, lot)) = (context.caller()?, target.parse()?);
-    Ok(response::json(&block_in_place(|| {
-        service::progress::progress(&app.node, &app.records, caller, &product, lot.as_ref())
-    })?))
+    Ok(response::json(&service::progress::current(&app.node, &app.records, caller, (&product, lot.as_ref())).await?))
 }
 
 /// Declares the member's work on a recall complete.

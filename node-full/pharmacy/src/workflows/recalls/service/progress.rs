@@ -21,6 +21,23 @@ use medproof_rules::body::{Act, RecallClose};
 use std::collections::BTreeSet;
 use tokio::task::block_in_place;
 
+/// Like [`progress`], after fetching the figures of the holders on other nodes again.
+pub async fn current(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    (product, lot): (&ProductCode, Option<&Lot>),
+) -> Result<RecallProgress, Problem> {
+    let followed = block_in_place(|| -> Result<_, Problem> {
+        let scope = Scope::find(&LedgerIndex::new(&node.view()), caller.member, (product, lot))?;
+        Ok(if sees_all(node, caller, &scope)? { OrderedRecall::find(node, &scope.target)? } else { None })
+    })?;
+    if let Some(recall) = followed {
+        recall.refresh(node).await?;
+    }
+    block_in_place(|| progress(node, records, caller, product, lot))
+}
+
 /// Returns the progress for a lot or product. A regulator and the issuer see all holders, others only themselves.
 pub fn progress(
     node: &Node,
@@ -32,12 +49,9 @@ pub fn progress(
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let scope = Scope::find(&index, caller.member, (product, lot))?;
-    let sees_all = role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member);
+    let sees_all = sees_all(node, caller, &scope)?;
     let recall = OrderedRecall::find(node, &scope.target)?;
     let on_ledger = scope.packs(&index)?;
-    if let Some(recall) = recall.as_ref().filter(|_| sees_all) {
-        recall.refresh(node)?;
-    }
     let served = node.author().members();
     let mut members = BTreeSet::from([caller.member]);
     if sees_all {
@@ -143,6 +157,10 @@ fn require_no_gaps(holders: &[HolderProgress], (unfinished, silent): (usize, usi
         .with("silent", silent)
         .advise("advice.recall-confirm")
         .extra("is_confirmable", true))
+}
+
+fn sees_all(node: &Node, caller: &Caller, scope: &Scope) -> Result<bool, Problem> {
+    Ok(role::is_regulator(node, caller)? || scope.issuers.contains(&caller.member))
 }
 
 fn ordered(node: &Node, caller: &Caller, request: &RecallEnding) -> Result<OrderedRecall, Problem> {

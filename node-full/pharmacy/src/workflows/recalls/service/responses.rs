@@ -64,28 +64,45 @@ impl OrderedRecall {
         Ok(HolderProgress { completed_ms, ..holder })
     }
 
-    /// Has the responses fetched again, also if the recall is closed or the reader is new.
-    pub(super) fn refresh(&self, node: &Node) -> Result {
-        let now_ms = node.clock().now().0;
-        if FOLLOWED.contains(&node.view(), &self.position)? {
-            return Ok(());
+    /// Has the responses fetched again, also if the recall is closed or the reader is new. Waits briefly for those that
+    /// would otherwise be shown with old figures.
+    pub(super) async fn refresh(&self, node: &Node) -> Result {
+        let since_ms = node.clock().now().0.saturating_sub(MAX_AGE_MS);
+        if FOLLOWED.get(&node.view(), &self.position)?.is_none_or(|asked_ms| asked_ms < since_ms) {
+            self.ask(node)?;
         }
-        node.db().write(FOLLOWED.name(), |tx| FOLLOWED.insert(tx, &self.position, &now_ms))
+        self.wait(node, REFRESH_TIMEOUT, |last| last.is_some_and(|it| it.time_ms < since_ms)).await.map(drop)
     }
 
     /// Has every other node's response fetched now. Returns the number of members that have not answered in time.
     pub(super) async fn fetch_all(&self, node: &Node) -> Result<usize> {
-        let asked_ms = node.clock().now().0;
-        node.db().write(FOLLOWED.name(), |tx| FOLLOWED.insert(tx, &self.position, &asked_ms))?;
+        let asked_ms = self.ask(node)?;
+        self.wait(node, FETCH_TIMEOUT, |last| last.is_none_or(|it| it.time_ms < asked_ms)).await
+    }
+
+    fn ask(&self, node: &Node) -> Result<u64> {
+        let now_ms = node.clock().now().0;
+        if !remote_holders(node)?.is_empty() {
+            node.db().write(FOLLOWED.name(), |tx| FOLLOWED.insert(tx, &self.position, &now_ms))?;
+        }
+        Ok(now_ms)
+    }
+
+    /// Waits until no holder's last response `is_awaited`. Returns the number of those that still are.
+    async fn wait(
+        &self,
+        node: &Node,
+        timeout: Duration,
+        is_awaited: impl Fn(Option<Received>) -> bool,
+    ) -> Result<usize> {
         let holders = remote_holders(node)?;
         let start = Instant::now();
         loop {
             let mut silent = 0;
             for holder in &holders {
-                let last = RECEIVED.get(&node.view(), &(self.position, *holder))?;
-                silent += usize::from(last.is_none_or(|it| it.time_ms < asked_ms));
+                silent += usize::from(is_awaited(RECEIVED.get(&node.view(), &(self.position, *holder))?));
             }
-            if silent == 0 || start.elapsed() > FETCH_TIMEOUT {
+            if silent == 0 || start.elapsed() > timeout {
                 return Ok(silent);
             }
             tokio::time::sleep(Duration::from_millis(100)).await;
@@ -201,19 +218,22 @@ struct Received {
 
 impl Received {
     fn due_ms(&self) -> u64 {
-        self.time_ms + (self.time_ms.saturating_sub(self.since_ms) / 10).min(MAX_INTERVAL_MS)
+        self.time_ms + (self.time_ms.saturating_sub(self.since_ms) / 10).clamp(MIN_INTERVAL_MS, MAX_INTERVAL_MS)
     }
 }
 
 impl DocumentKind for Responses<'_> {
     type Name = ResponseName;
 
-    const INTERVAL: Duration = Duration::from_secs(5);
+    const INTERVAL: Duration = Duration::from_secs(1);
 
     fn wanted(&self) -> Result<Vec<(MemberId, ResponseName)>> {
         let Self { node, .. } = self;
         projection::catch_up(node, &NewRecalls)?;
         let view = node.view();
+        if FOLLOWED.all(&view).first()?.is_none() {
+            return Ok(Vec::new());
+        }
         let now_ms = node.clock().now().0;
         let served = node.author().members();
         let own = Vec::from_iter(members(node)?.into_iter().filter(|(member, _)| served.contains(member)));
@@ -279,8 +299,13 @@ impl DocumentKind for Responses<'_> {
 pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64)> = Table::new("recall-completion");
 /// The newest response of each holder to each recall.
 const RECEIVED: Table<(u64, MemberId), Json<Received>> = Table::new("recall-response");
+const MIN_INTERVAL_MS: u64 = 5_000;
 const MAX_INTERVAL_MS: u64 = 600_000;
-/// Maximum wait for new responses: two rounds of requests, and their replies.
+/// The age from which a response is fetched again before it is shown.
+const MAX_AGE_MS: u64 = 1_000;
+/// Maximum wait before old figures are shown with their time.
+const REFRESH_TIMEOUT: Duration = Duration::from_secs(3);
+/// Maximum wait for new responses before a recall is closed: three rounds of requests, and their replies.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(12);
 /// The recalls whose responses this node fetches, each with the time at which somebody asked for them again.
 const FOLLOWED: Table<u64, u64> = Table::new("recall-followed");
