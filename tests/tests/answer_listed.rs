@@ -480,3 +480,41 @@ fn a_saved_item_warns_of_a_report_that_came_and_went_while_it_was_away() {
         assert_eq!(scene.check(scan, Some(fresh.facts), Network::Honest).0.tone, Tone::Unknown, "{scan}");
     }
 }
+
+#[test]
+fn no_order_of_shortenings_and_recalls_calms_a_barcode_before_the_printed_date() {
+    let printed = Day::from_date(2035, 1, 31).unwrap();
+    for seed in 0..6 {
+        let mut rng = Rng(seed);
+        let mut scene = Scene::new();
+        // Whether each batch is recalled, and whether its date has been shortened.
+        let mut batches = [[false; 2]; 2];
+        let (mut facts, mut is_warned) = (None, false);
+        for step in 0..20 {
+            let at = rng.below(2) as usize;
+            let number = ["K15", "K16"][at];
+            let [is_recalled, is_shortened] = &mut batches[at];
+            let is_recall = rng.below(2) == 0;
+            let is_active = if is_recall { &mut *is_recalled } else { &mut *is_shortened };
+            *is_active = !*is_active;
+            let status = |is_active| if is_active { SafetyStatus::Active } else { SafetyStatus::Lifted };
+            if !is_recall {
+                let mut shortened = entry(SafetyScope::Lot(lot(number)), true);
+                shortened.key.measure = SafetyMeasure::Expiry(Day(1));
+                scene.put(&SafetyEntry { released_expiry: Some(printed), ..shortened }, status(*is_shortened));
+            }
+            if is_recall || *is_recalled {
+                let released_expiry = Some(if *is_shortened { Day(1) } else { printed });
+                scene.put(&SafetyEntry { released_expiry, ..recall(1, number) }, status(*is_recalled));
+            }
+            let network = [Network::Honest, Network::Honest, Network::Offline][rng.below(3) as usize];
+            if network == Network::Honest {
+                is_warned = batches.as_flattened().contains(&true);
+            }
+            let (answer, _) = scene.check(&gtin(1), facts, network);
+            assert_eq!(answer.tone == Tone::Warn, is_warned, "{seed} {step} {answer:?}");
+            assert!(!answer.lines.concat().contains("since expired"), "{seed} {step} {answer:?}");
+            facts = Some(answer.facts);
+        }
+    }
+}

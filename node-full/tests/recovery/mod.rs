@@ -6,6 +6,7 @@ mod lost_node;
 mod lost_patients;
 mod manual;
 mod missing_steps;
+mod model;
 mod outage;
 mod paper_key;
 mod setup;

@@ -161,7 +161,7 @@ fn a_lost_synchronous_backup_must_be_given_up_before_setup() {
     assert_eq!(node.json("backup verify")["completeness"], "complete");
 }
 
-fn replace_disk(hospital: &Hospital, old_name: &str) {
+pub(super) fn replace_disk(hospital: &Hospital, old_name: &str) {
     fs::rename(hospital.path("backup"), hospital.path(old_name)).unwrap();
     fs::create_dir_all(hospital.path("backup")).unwrap();
 }
