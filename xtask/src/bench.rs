@@ -7,7 +7,9 @@
 //! (nodes with PostgreSQL and object storage).
 
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, all_passed, app, bindings, browser_tests, command, machine, npm, paths, programs, setup, web};
+use crate::{
+    Result, all_passed, app, bindings, browser_tests, command, machine, npm, paths, programs, setup, web, web_tools,
+};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -34,7 +36,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 fn programs() -> Result {
-    setup::provide(web::NEEDS)?;
+    setup::provide(web_tools::NEEDS)?;
     machine::print();
     command::run(command::cargo().args(["bench", "--package", "medproof-tests"]))?;
     let fixture = fixture()?;

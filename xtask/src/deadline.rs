@@ -1,6 +1,7 @@
 //! The time limit of `cargo xtask test --minutes`.
 
-use crate::{Result, command};
+use crate::Result;
+use std::process::Command;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -46,9 +47,9 @@ fn kill_descendants() -> Result {
     if PROTECTED.load(Ordering::SeqCst) > 0 {
         return Ok(());
     }
-    let table = command::stdout(command::program("ps").args(["-A", "-o", "pid=", "-o", "ppid="]))?;
+    let table = String::from_utf8(Command::new("ps").args(["-A", "-o", "pid=", "-o", "ppid="]).output()?.stdout)?;
     // Some have exited meanwhile, such as `ps` itself.
-    command::succeeds(command::program("kill").arg("-KILL").args(descendants(&table, &process::id().to_string())));
+    Command::new("kill").arg("-KILL").args(descendants(&table, &process::id().to_string())).output()?;
     Ok(())
 }
 

@@ -3,7 +3,7 @@
 
 use crate::parallel::with_background;
 use crate::steps::ProgressReporter;
-use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web};
+use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web, web_tools};
 use std::{env, ffi::OsString, fs, path::Path};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
@@ -12,7 +12,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     // Installing tools mostly waits for the network, so compile at the same time. The pages need `medproof-glue`, which
     // cannot be built in the next step, when cargo is busy with the node.
     let compile = || programs::build(programs::GLUE).and_then(|_| programs::build(STORY));
-    steps.next(|| with_background(compile, || setup::provide(web::NEEDS)))?;
+    steps.next(|| with_background(compile, || setup::provide(web_tools::NEEDS)))?;
     println!("\nThe verifier is ready. It checks three sample packs against their proofs:\n");
     story(&["--short"])?;
     let (node, pages) = steps.next(|| {

@@ -3,7 +3,7 @@
 
 use crate::bindings::recreate_dir;
 use crate::setup::{self, Prerequisite};
-use crate::{Result, command, debian, expect_no_arguments, machine, paths, reproduce, sbom, table, web};
+use crate::{Result, command, debian, expect_no_arguments, machine, paths, reproduce, sbom, table, web, web_tools};
 use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -47,7 +47,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         return debian::build(&[std::path::absolute(program)?]);
     }
     expect_no_arguments(arguments)?;
-    let needs: Vec<&Prerequisite> = web::NEEDS.iter().copied().chain([&setup::MUSL, &setup::CARGO_CYCLONEDX]).collect();
+    let needs: Vec<&Prerequisite> =
+        web_tools::NEEDS.iter().copied().chain([&setup::MUSL, &setup::CARGO_CYCLONEDX]).collect();
     setup::provide(&needs)?;
     let pages = web::build()?;
     machine::print();

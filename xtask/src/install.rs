@@ -1,10 +1,10 @@
 //! `cargo xtask install`: installs an optimised node with the pages inside, for this machine.
 
-use crate::{Result, command, paths, setup, web};
+use crate::{Result, command, paths, setup, web, web_tools};
 
 /// Builds the pages and runs `cargo install` with `arguments`.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    setup::provide(web::NEEDS)?;
+    setup::provide(web_tools::NEEDS)?;
     let mut cargo = command::cargo();
     cargo.args(["install", "--locked", "--path"]).arg(paths::root().join("node-full"));
     cargo.arg("--config").arg(paths::root().join("node-full/dist.toml"));

@@ -49,6 +49,7 @@ mod tally;
 mod test;
 mod vectors;
 mod web;
+mod web_tools;
 mod witness;
 
 use std::process::ExitCode;

@@ -1,7 +1,7 @@
 //! `cargo xtask release`: collects the packages of a release in one directory, with their checksums.
 
 use crate::bindings::{self, kotlin};
-use crate::{Result, command, debian, dist, npm, paths, setup, web};
+use crate::{Result, command, debian, dist, npm, paths, setup, web, web_tools};
 use std::fs;
 
 /// Builds all packages. The arguments are those of `cargo xtask dist`.
@@ -11,7 +11,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     }
     let folder = paths::target().join("packages");
     bindings::recreate_dir(&folder)?;
-    setup::provide(&[web::NEEDS, &[&setup::JVM, &setup::PYTHON_PACKAGING]].concat())?;
+    setup::provide(&[web_tools::NEEDS, &[&setup::JVM, &setup::PYTHON_PACKAGING]].concat())?;
     dist::task(arguments)?;
     paths::copy(&debian::packages(), &folder)?;
     // The npm package ships the widget, which is built with the pages.

@@ -3,14 +3,14 @@
 //! Anyone who builds the same commit with the same compiler can then compare what a node serves with the sources.
 
 use crate::bindings::recreate_dir;
-use crate::{Result, command, expect_no_arguments, machine, paths, setup, table, web};
+use crate::{Result, command, expect_no_arguments, machine, paths, setup, table, web, web_tools};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     expect_no_arguments(arguments)?;
-    setup::provide(web::NEEDS)?;
+    setup::provide(web_tools::NEEDS)?;
     let here = digests(&web::build()?)?;
     let elsewhere = paths::target().join("elsewhere");
     recreate_dir(&elsewhere)?;

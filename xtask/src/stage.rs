@@ -1,6 +1,6 @@
 //! The stages of `cargo xtask test`: their requirements, execution and timing.
 
-use crate::resume::{Batch, SuiteCache, SuiteOutcome, TestModule, inputs::Area};
+use crate::resume::{Batch, StageInputs, SuiteCache, SuiteOutcome, TestModule, inputs::Area};
 use crate::setup::Prerequisite;
 use crate::tally::TestCounts;
 use crate::{Result, command, deadline, junit, paths, suites, table};
@@ -46,6 +46,10 @@ impl TestStage {
     pub(crate) const fn with_modules(self, list: fn() -> Result<Vec<TestModule>>) -> Self {
         Self { modules: Some(list), ..self }
     }
+
+    pub(crate) const fn inputs(&self) -> StageInputs {
+        StageInputs { name: self.name, needs: self.needs, areas: self.inputs, modules: self.modules }
+    }
 }
 
 /// The outcome of a stage that did not fail.
@@ -83,9 +87,9 @@ impl TestRun {
     }
 
     /// Runs the suites of `batch`, unless the time is up.
-    pub(crate) fn batch(&mut self, batch: &Batch) -> Result {
+    pub(crate) fn batch(&mut self, stage: &TestStage, batch: &Batch) -> Result {
         self.modules = batch.suites.iter().filter_map(|suite| Some(suite.split_once('/')?.1.to_owned())).collect();
-        if deadline::has_passed() { Ok(()) } else { self.stage(batch.stage.name, batch.stage.run) }
+        if deadline::has_passed() { Ok(()) } else { self.stage(stage.name, stage.run) }
     }
 
     /// Runs `work` as the stage `name`, and records its duration and outcome.

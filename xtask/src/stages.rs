@@ -6,7 +6,7 @@ use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::{
     Result, advisories, app, bench, bindings, browser_tests, clients, command, cover, debian, faults, features, format,
     fuzz, install_check, lint, miri, npm, paths, programs, reproduce, rust_lints, rust_tests, semver, system_tests,
-    vectors, web, witness,
+    vectors, web, web_tools, witness,
 };
 use std::process::Command;
 
@@ -38,7 +38,7 @@ const QUICK_STAGES: &[TestStage] = &[
     TestStage::new("lint", lint::NEEDS, lint::stage).reading(AREAS),
     TestStage::new("features", &[], features::stage).reading(&[]),
     TestStage::new("clippy-verifier", &[&setup::LINTERS], rust_lints::verifier_stage).reading(&[NPM]),
-    TestStage::new("pages", web::NEEDS, web::build_stage).reading(&[PAGES, NPM, DOCS, PROJECT]),
+    TestStage::new("pages", web_tools::NEEDS, web::build_stage).reading(&[PAGES, NPM, DOCS, PROJECT]),
     TestStage::new("npm-size", npm::NEEDS, npm::weight).reading(&[NPM]),
     TestStage::new("tests", &[&setup::CARGO_NEXTEST], rust_tests::quick_stage).reading(AREAS),
     TestStage::new("vectors", &[], vectors::stage).reading(&[]),
@@ -144,7 +144,7 @@ const LONG_STAGES: &[TestStage] = &[
     TestStage::new("debian", &[], debian::stage),
     TestStage::new("other-servers", &[&setup::SERVERS, &setup::SEAWEEDFS], other_servers),
     TestStage::new("wasm-pack", npm::WASM_PACK_NEEDS, npm::wasm_pack_stage),
-    TestStage::new("webkit", web::NEEDS, browser_tests::webkit_stage),
+    TestStage::new("webkit", web_tools::NEEDS, browser_tests::webkit_stage),
     TestStage::new("android-example", &[&setup::JVM], app::packages::example_stage),
     TestStage::new("android-art", app::packages::NEEDS, app::packages::art_stage),
     TestStage::new("android-arm64", app::packages::NEEDS, app::packages::arm64_stage),
@@ -160,7 +160,7 @@ const LONG_STAGES: &[TestStage] = &[
     TestStage::new("faults-servers", &[], |_| passed(faults::task(&["servers"]))),
     TestStage::new("miri", &[&setup::NIGHTLY, &setup::RUST_SRC, &setup::MIRI], |_| passed(miri::task(&[]))),
     TestStage::new("cover", &[&setup::LLVM_TOOLS, &setup::CARGO_LLVM_COV], |_| passed(cover::task(&[]))),
-    TestStage::new("reproduce", web::NEEDS, |_| passed(reproduce::task(&[]))),
+    TestStage::new("reproduce", web_tools::NEEDS, |_| passed(reproduce::task(&[]))),
     TestStage::new("bench", browser_tests::NEEDS, |_| passed(bench::task(&[]))),
     TestStage::new("bench-node-long", &[], |_| passed(bench::task(&["node"]))),
     TestStage::new("bench-growth", &[], |_| passed(bench::task(&["growth"]))),

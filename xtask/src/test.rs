@@ -1,7 +1,7 @@
 //! `cargo xtask test`: the quick check, and with `--all` everything that a change must pass.
 
 use crate::parallel::with_background;
-use crate::resume::Batch;
+use crate::resume::{Batch, StageInputs};
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::stages::{self, Tier};
@@ -112,7 +112,7 @@ fn run_first(run: &mut TestRun, options: &TestOptions<'_>) -> Result {
     let stages = options.stages(|tier| tier <= Tier::Required);
     provide_tools(run, &stages)?;
     let use_cache = options.use_cache && options.time_limit.is_none();
-    let batches = run.cache.plan(&stages, |suite| options.includes(suite), use_cache)?;
+    let batches = run.cache.plan(&inputs_of(&stages), |suite| options.includes(suite), use_cache)?;
     run_each(run, &batches)
 }
 
@@ -123,7 +123,7 @@ fn run_rest(run: &mut TestRun, options: &TestOptions<'_>) -> Result {
         deadline::set(run.started + limit);
     }
     provide_tools(run, &stages)?;
-    let batches = run.cache.plan(&stages, |suite| options.includes(suite), options.use_cache)?;
+    let batches = run.cache.plan(&inputs_of(&stages), |suite| options.includes(suite), options.use_cache)?;
     deadline::enforce();
     with_background(|| run_each(run, &batches), || run_prebuilds(&batches)).map(drop)
 }
@@ -141,15 +141,24 @@ fn provide_tools(run: &mut TestRun, stages: &[&TestStage]) -> Result {
     run.stage("set-up", |_| setup::provide(&needs).map(|()| StageOutcome::Passed))
 }
 
+fn inputs_of(stages: &[&TestStage]) -> Vec<StageInputs> {
+    stages.iter().map(|stage| stage.inputs()).collect()
+}
+
+fn find_stage(batch: &Batch) -> Result<&'static TestStage> {
+    let found = stages::up_to(Tier::Long).map(|(_, stage)| stage).find(|stage| stage.name == batch.stage);
+    found.ok_or_else(|| format!("there is no stage {}", batch.stage).into())
+}
+
 fn run_each(run: &mut TestRun, batches: &[Batch]) -> Result {
-    all_passed(batches.iter().map(|batch| run.batch(batch)))
+    all_passed(batches.iter().map(|batch| run.batch(find_stage(batch)?, batch)))
 }
 
 /// Runs the prebuild steps of all stages except the first. The first stage starts at once, so it builds in the
 /// foreground.
 fn run_prebuilds(batches: &[Batch]) -> Result {
     command::silence();
-    let builds = batches.iter().skip(1).filter_map(|batch| batch.stage.prebuild);
+    let builds = batches.iter().skip(1).filter_map(|batch| find_stage(batch).ok()?.prebuild);
     for build in builds.take_while(|_| !deadline::has_passed()) {
         // Ignore errors: the stage retries the build and shows them.
         let _ = build();

@@ -1,13 +1,9 @@
 //! Builds the web pages, which depend on the npm package, into the target directory, and checks their sizes.
 
-use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, bindings, build_cache, command, npm, paths, reproduce, site, size, table};
+use crate::web_tools::{NEEDS, install_package, node};
+use crate::{Result, bindings, build_cache, command, npm, paths, reproduce, setup, site, size, table};
 use std::path::{Path, PathBuf};
-use std::process::Command;
-
-/// The tools needed to build the pages.
-pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES];
 
 /// `cargo xtask web`: builds the pages.
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -48,17 +44,6 @@ fn folder() -> PathBuf {
     paths::target().join("web/site")
 }
 
-/// Installs the built package for the pages as npm would, without its sources.
-pub(crate) fn install_package(package: &Path) -> Result {
-    let installed = paths::demo_web().join("node_modules/@medproof/verify");
-    bindings::recreate_dir(&installed)?;
-    for folder in ["dist", "messages"] {
-        paths::copy(&package.join(folder), &installed.join(folder))?;
-    }
-    std::fs::copy(package.join("package.json"), installed.join("package.json"))?;
-    Ok(())
-}
-
 fn build_into(site: &Path, package: &Path) -> Result {
     install_package(package)?;
     // Each build first empties its output directory. A build that writes to a parent directory must therefore run
@@ -76,13 +61,6 @@ fn build_into(site: &Path, package: &Path) -> Result {
         command::run(vite.args(["build", "--config", config, "--emptyOutDir", "--outDir"]).arg(folder))?;
     }
     Ok(())
-}
-
-/// Creates the command that runs a script of the pages' npm packages.
-pub(crate) fn node(script: &str) -> Command {
-    let mut node = command::program("node");
-    node.arg(paths::demo_web().join("node_modules").join(script)).current_dir(paths::demo_web());
-    node
 }
 
 /// Builds the npm package and the pages, and checks their types and sizes.

@@ -188,6 +188,11 @@ impl Inquiry {
         Self::new(InquiryTarget::Header)
     }
 
+    /// Creates an inquiry for ascending slices. Lookups beside it may advance the client, so it fixes the height now.
+    pub(crate) fn safety_list(client: &Client, slices: Vec<u8>) -> Self {
+        Self::new(InquiryTarget::Safety { slices, min_height: client.0.newest().height() })
+    }
+
     fn new(subject: InquiryTarget) -> Self {
         Self {
             target: subject,

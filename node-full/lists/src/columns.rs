@@ -11,7 +11,7 @@ use crate::{
     options::ListReadOptions,
     quantity,
     sample::{ColumnValues, is_date, is_gtin, is_number, is_pack_code, is_word},
-    stock, terms,
+    stock, term_columns,
     tidy::tidy,
 };
 
@@ -62,7 +62,7 @@ impl ColumnLayout {
         let mut counts_packs = true;
         if heading_row > 0 {
             if purpose == Purpose::Import {
-                terms::assign(&mut assignment);
+                term_columns::assign(&mut assignment);
             }
             assign::by_headings(&mut assignment, &headings, options);
             counts_packs = quantity::assign(&mut assignment, &mut notes);

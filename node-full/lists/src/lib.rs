@@ -56,6 +56,7 @@ mod status;
 mod stock;
 mod storage;
 mod strength;
+mod term_columns;
 mod terms;
 mod tidy;
 mod time_of_day;

@@ -1,12 +1,10 @@
 //! The hospital's own codes, costs and selling prices in a list.
 
 use crate::{
-    assign::Assignment,
     cell::{Cell, RawRow},
     columns::ColumnLayout,
     error::{Code, ListError, Result},
     heading::{ColumnKind, bracketed},
-    stock::assign_clearest,
 };
 use medproof_core::{
     coverage::narrow,
@@ -80,14 +78,6 @@ pub fn own_product(own: &str) -> Result<ProductCode> {
     national(own).or_else(|_| national(&format!("{:020X}", hash()))).map_err(|_| ListError::new(Code::NoProduct))
 }
 
-/// Assigns the columns. A bare "Price" (单价) may be either, so it is left to the user.
-pub(crate) fn assign(assignment: &mut Assignment<'_>) {
-    for (field, headings) in HEADINGS {
-        let groups: Vec<Vec<_>> = headings.split('|').map(|group| group.split_whitespace().collect()).collect();
-        assign_clearest(assignment, field, &Vec::from_iter(groups.iter().map(Vec::as_slice)));
-    }
-}
-
 /// Removes what people write around a price's digits: full width, a currency sign, and the commas of `1,200.00`.
 pub fn plain_price(text: &str) -> String {
     let text: String = text.chars().map(narrow).collect();
@@ -104,20 +94,3 @@ fn amount(cell: &Cell) -> Option<u64> {
     let number = text.parse::<f64>().ok().filter(|number| (0.0..1e9).contains(number))?;
     format!("{:.0}", number * 1e4).parse().ok()
 }
-
-/// The headings of each field, in groups with the clearest first.
-const HEADINGS: [(ColumnKind, &str); 4] = [
-    (
-        ColumnKind::OwnCode,
-        "owncode hospitalcode localcode hiscode 院内编码 院内代码 院内码 院内药品编码 医院编码 药品内码",
-    ),
-    (
-        ColumnKind::Cost,
-        "unitcost costprice purchaseprice costperpack 进价 进货价 购进价 采购价 购进单价 采购单价 | cost 成本价",
-    ),
-    (ColumnKind::Price, "sellingprice retailprice saleprice 零售价 零售单价 | 售价 销售价"),
-    (
-        ColumnKind::Storage,
-        "storagetemperature 储存温度 | storage storageconditions 储存条件 贮藏条件 存储条件 贮存条件 储藏条件 贮藏",
-    ),
-];

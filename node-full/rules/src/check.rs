@@ -8,7 +8,7 @@ use crate::{
     context::ExecutionContext,
     hold,
     item::{ItemLeaf, ItemWorkingCopy, ParentUnit},
-    kinds::{lots, outside},
+    kinds::lots,
     overlay::ReadError,
     refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
     table::{ItemColumn, StateTransition, goes_forward},
@@ -91,6 +91,11 @@ impl ItemLocation {
 }
 
 impl ExecutionContext<'_, '_> {
+    /// Returns true if goods can leave and enter the network. Earlier rules let a real member take the number of [`OUTSIDE`].
+    pub(crate) fn is_network_open(&mut self) -> Result<bool, ExecutionError> {
+        Ok(self.rules_version()? >= 5 && self.member_at(&self.paths.member(OUTSIDE))?.is_none())
+    }
+
     /// Checks each item, calls `act` on it, appends this event to its custody chain and writes its leaf.
     pub(crate) fn update_items(
         &mut self,
@@ -217,7 +222,7 @@ impl ExecutionContext<'_, '_> {
             item.inherit_holds(above.leaf.prior, self.today);
         }
         let is_outside =
-            check.column == ItemColumn::Receive && location.is_held_by(OUTSIDE, salt) && outside::is_open(self)?;
+            check.column == ItemColumn::Receive && location.is_held_by(OUTSIDE, salt) && self.is_network_open()?;
         if is_outside && item.state == State::Active.into() {
             // Only the leaf of its dissolved case says that the pack is in transit.
             item.set_state(State::InTransit, self.today);

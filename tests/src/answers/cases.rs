@@ -1,6 +1,11 @@
 //! The answer vectors. Each step states its tone and English headline, and the other fields are copied from `core`.
 
-use super::{Device, batch_code, device::NODE, expect, listed, pack_code, product_barcode, recovery};
+use super::{
+    Device, batch_code,
+    device::NODE,
+    expect, listed, pack_code, product_barcode, recovery,
+    texts::{BATCH_ONLY, NO_RECALL, RECALLED},
+};
 use crate::{
     liar::NodeBehaviour,
     stock::{LOT, gtin},
@@ -70,11 +75,8 @@ const CASES: &[(&str, Script)] = &[
     ("a saved pack misses a report and its dismissal", listed::missed_dismissal),
 ];
 
-pub(super) const NO_RECALL: &str = "Registered. No recall.";
-pub(super) const RECALLED: &str = "Recalled. Do not take this pack.";
 const PRODUCT: &str = "This product is registered. No pack was checked";
 const OUTDATED: &str = "No recall when last checked";
-pub(super) const BATCH_ONLY: &str = "No recall is recorded for batch LOT-7A.";
 const TYPING: &str = "Check what you typed";
 
 fn sample(device: &mut Device) {

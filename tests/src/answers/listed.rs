@@ -1,9 +1,8 @@
 //! The answer vectors for a chain with a safety list. They use product 2, which has no buckets.
 
 use super::{
-    Device, World, batch_code,
-    cases::{BATCH_ONLY, NO_RECALL, RECALLED},
-    expect, pack_code,
+    Device, World, batch_code, expect, pack_code,
+    texts::{BATCH_ONLY, NO_RECALL, RECALLED},
 };
 use crate::{
     liar::{ChainSnapshot, NodeBehaviour},

@@ -1,9 +1,8 @@
 //! The answer vectors for a recovered chain, honest or not.
 
 use super::{
-    Device, World, batch_code,
-    cases::{NO_RECALL, RECALLED},
-    expect, pack_code,
+    Device, World, batch_code, expect, pack_code,
+    texts::{NO_RECALL, RECALLED},
 };
 use crate::{
     ledger::TestValidators,

@@ -30,3 +30,7 @@ impl Catalogue for Texts {
 fn parse(json: &str, is_chinese: bool) -> Texts {
     Texts { entries: serde_json::from_str(json).expect("a catalogue"), is_chinese }
 }
+
+pub(super) const NO_RECALL: &str = "Registered. No recall.";
+pub(super) const RECALLED: &str = "Recalled. Do not take this pack.";
+pub(super) const BATCH_ONLY: &str = "No recall is recorded for batch LOT-7A.";

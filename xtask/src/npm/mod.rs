@@ -26,7 +26,7 @@ pub(crate) const BENCH_NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::
 /// `cargo xtask npm`: builds the package and packs it as npm would publish it.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     crate::expect_no_arguments(arguments)?;
-    setup::provide(crate::web::NEEDS)?;
+    setup::provide(crate::web_tools::NEEDS)?;
     // The widget is built with the pages.
     crate::web::build_pages()?;
     let package = build()?;

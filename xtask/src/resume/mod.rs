@@ -11,16 +11,24 @@ mod test_module;
 pub(crate) use history::SuiteOutcome;
 pub(crate) use test_module::TestModule;
 
-use crate::stage::TestStage;
+use crate::setup::Prerequisite;
 use crate::{Result, paths};
 use history::{History, InputHashes, LastRun, Priority};
-use inputs::InputFile;
+use inputs::{Area, InputFile};
 use std::collections::BTreeMap;
 use std::time::SystemTime;
 
+/// The parts of a stage that decide whether it must run.
+pub(crate) struct StageInputs {
+    pub(crate) name: &'static str,
+    pub(crate) needs: &'static [&'static Prerequisite],
+    pub(crate) areas: Option<&'static [Area]>,
+    pub(crate) modules: Option<fn() -> Result<Vec<TestModule>>>,
+}
+
 /// Suites of one stage that run together.
 pub(crate) struct Batch {
-    pub(crate) stage: &'static TestStage,
+    pub(crate) stage: &'static str,
     pub(crate) suites: Vec<String>,
     is_urgent: bool,
 }
@@ -54,15 +62,15 @@ impl SuiteCache {
     /// most urgent first. Call it after the stages' tools are installed.
     pub(crate) fn plan(
         &mut self,
-        stages: &[&'static TestStage],
+        stages: &[StageInputs],
         is_selected: impl Fn(&str) -> bool,
         resume: bool,
     ) -> Result<Vec<Batch>> {
         let mut versions = environment::ToolVersions::default();
         let mut due = Vec::new();
-        for &stage in stages {
+        for stage in stages {
             let tools = versions.of(stage.needs);
-            let is_cacheable = stage.inputs.is_some() && !self.files.is_empty();
+            let is_cacheable = stage.areas.is_some() && !self.files.is_empty();
             for suite in suites_of(stage, &self.files)?.into_iter().filter(|suite| is_selected(&suite.name)) {
                 let hash =
                     |positions: &[usize]| inputs::hash_files(positions.iter().filter_map(|&at| self.files.get(at)));
@@ -72,7 +80,7 @@ impl SuiteCache {
                     self.cached.push(suite.name);
                     continue;
                 }
-                due.push((resume.then(|| self.history.priority(&suite.name, hashes)), stage, suite.name.clone()));
+                due.push((resume.then(|| self.history.priority(&suite.name, hashes)), stage.name, suite.name.clone()));
                 self.planned.insert(suite.name, (hashes, suite.inputs));
             }
         }
@@ -103,11 +111,11 @@ struct Suite {
     own: Vec<usize>,
 }
 
-fn suites_of(stage: &TestStage, files: &[InputFile]) -> Result<Vec<Suite>> {
+fn suites_of(stage: &StageInputs, files: &[InputFile]) -> Result<Vec<Suite>> {
     let select = |keep: &dyn Fn(&InputFile) -> bool| -> Vec<usize> {
         files.iter().enumerate().filter(|(_, file)| keep(file)).map(|(at, _)| at).collect()
     };
-    let areas = stage.inputs.unwrap_or_default();
+    let areas = stage.areas.unwrap_or_default();
     let mut common = select(&|file| file.area.is_none_or(|area| areas.contains(&area)));
     let Some(list_modules) = stage.modules else {
         let own = select(&|file| file.area.is_some_and(|area| areas.first() == Some(&area)));
@@ -132,12 +140,12 @@ fn suites_of(stage: &TestStage, files: &[InputFile]) -> Result<Vec<Suite>> {
 }
 
 /// Sorts the suites by priority. A stage runs at most twice: first its changed and failed suites, later the others.
-fn into_batches(mut due: Vec<(Option<Priority>, &'static TestStage, String)>) -> Vec<Batch> {
+fn into_batches(mut due: Vec<(Option<Priority>, &'static str, String)>) -> Vec<Batch> {
     due.sort_by_key(|(priority, ..)| *priority);
     let mut batches: Vec<Batch> = Vec::new();
     for (priority, stage, suite) in due {
         let is_urgent = priority == Some(Priority::ChangedOrFailed);
-        match batches.iter_mut().find(|batch| batch.stage.name == stage.name && batch.is_urgent == is_urgent) {
+        match batches.iter_mut().find(|batch| batch.stage == stage && batch.is_urgent == is_urgent) {
             Some(batch) => batch.suites.push(suite),
             None => batches.push(Batch { stage, suites: vec![suite], is_urgent }),
         }

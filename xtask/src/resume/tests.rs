@@ -8,7 +8,7 @@ use crate::stages::{self, Tier};
 /// Returns each suite of `--all`, and whether it depends on the file at `path`.
 fn dependents(path: &str) -> Vec<(String, bool)> {
     let file = [InputFile::new(path, "", None)];
-    let suites = stages::up_to(Tier::All).flat_map(|(_, stage)| suites_of(stage, &file).unwrap());
+    let suites = stages::up_to(Tier::All).flat_map(|(_, stage)| suites_of(&stage.inputs(), &file).unwrap());
     suites.map(|suite| (suite.name, !suite.inputs.is_empty())).collect()
 }
 
@@ -66,7 +66,6 @@ fn an_urgent_suite_does_not_bring_its_whole_stage_forward() {
         ("kotlin", "k", Priority::LastRun(1)),
         ("web", "a", Priority::ChangedOrFailed),
     ];
-    let stage = |name| stages::up_to(Tier::All).find(|(_, stage)| stage.name == name).unwrap().1;
-    let batches = into_batches(due.map(|(name, suite, priority)| (Some(priority), stage(name), suite.into())).into());
+    let batches = into_batches(due.map(|(name, suite, priority)| (Some(priority), name, suite.into())).into());
     assert_eq!(batches.iter().map(|batch| batch.suites.concat()).collect::<Vec<_>>(), ["a", "k", "bc"]);
 }

@@ -3,7 +3,6 @@
 use super::{
     Inquiry,
     judge::{Findings, Rank, ResponseEvaluation, ResponseQuality},
-    subject::InquiryTarget,
 };
 use crate::{
     facts::ProofCoverageError,
@@ -14,14 +13,8 @@ use crate::{
     safety::{NoticeMemory, SafetyGap, SafetyList},
     verdict::codes,
 };
-use alloc::vec::Vec;
 
 impl Inquiry {
-    /// Creates an inquiry for ascending slices. Lookups beside it may advance the client, so it fixes the height now.
-    pub(crate) fn safety_list(client: &Client, slices: Vec<u8>) -> Self {
-        Self::new(InquiryTarget::Safety { slices, min_height: client.0.newest().height() })
-    }
-
     /// Returns the best list, and whether it is current and has at least the first slice.
     pub(crate) fn proved_list(&self) -> Option<(&SafetyList, bool)> {
         self.best.as_ref().and_then(|(rank, best)| Some((best.safety.as_ref()?, rank.is_final())))

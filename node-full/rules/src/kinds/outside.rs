@@ -14,7 +14,7 @@ use medproof_core::leaf::{State, UnitLocation};
 
 /// Ships packs and cases out of the network. A case is dissolved, because its packs may come back one by one.
 pub(crate) fn ship(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
-    require(is_open(context)?, Rule::MemberPresent)?;
+    require(context.is_network_open()?, Rule::MemberPresent)?;
     let check = ItemRequirements::new(ItemColumn::Ship, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
         let ItemLeaf::Unit { leaf, .. } = &item.leaf else {
@@ -35,9 +35,4 @@ pub(crate) fn ship(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite)
 pub(super) fn send(context: &ExecutionContext<'_, '_>, item: &mut ItemWorkingCopy) {
     item.set_state(State::InTransit, context.today);
     context.set_holder(item, OUTSIDE);
-}
-
-/// Returns true if goods can leave and enter the network. Earlier rules let a real member take the number of [`OUTSIDE`].
-pub(crate) fn is_open(context: &mut ExecutionContext<'_, '_>) -> Result<bool, ExecutionError> {
-    Ok(context.rules_version()? >= 5 && context.member_at(&context.paths.member(OUTSIDE))?.is_none())
 }

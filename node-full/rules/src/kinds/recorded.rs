@@ -231,7 +231,7 @@ pub(crate) fn return_outside(
     context.update_items(&fields.items, check, |context, item| {
         let ItemLeaf::Pack { leaf, .. } = &item.leaf else { return refuse(Rule::EventBody) };
         let is_recorded = context.is_recorded_lot(&leaf.lot.path(&item.path))?;
-        require(is_recorded || outside::is_open(context)?, Rule::ProductOwned)?;
+        require(is_recorded || context.is_network_open()?, Rule::ProductOwned)?;
         if hold::underlying_state(item.state, item.prior) == State::InTransit.into() {
             return item.refuse_state(State::InTransit);
         }

@@ -7,7 +7,6 @@ use super::{
     resemblance::is_typo,
     store::{self, LineInForce},
     types::{LetterLine, NewLetterLine, RecallLetter},
-    unidentified::{ComparedProduct, is_nameless},
 };
 use crate::domain::{
     medicines::service::{links, mass, own, synonyms},
@@ -188,22 +187,6 @@ impl<'a> MedicineFinder<'a> {
         if line.profile.is_none() { Ok(BTreeSet::new()) } else { self.profiles()?.likely(&self.index, line) }
     }
 
-    /// Lists the products that neither their details nor staff have told from the line's medicine.
-    pub(crate) fn unidentified(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
-        let Self { index, member, .. } = self;
-        let mut found = BTreeSet::new();
-        if line.profile.is_none() && !is_nameless(index, *member, line)? {
-            return Ok(found);
-        }
-        for (product, batch) in self.profiles()?.resembling(index, *member, line)? {
-            let linked = links::products(index, *member, &product)?;
-            if let Some(compared) = ComparedProduct::read(*index, *member, linked, None)? {
-                found.extend(compared.question(line, batch)?.map(|_| product));
-            }
-        }
-        Ok(found)
-    }
-
     /// Returns the keys that find the names and NDCs of these products.
     pub(crate) fn name_keys(&self, products: &BTreeSet<ProductCode>) -> Result<BTreeSet<String>> {
         let details = products
@@ -340,7 +323,7 @@ impl<'a> MedicineFinder<'a> {
         self.products.get_or_init(read).as_deref().map_err(Clone::clone)
     }
 
-    fn profiles(&self) -> Result<&ProfileIndex> {
+    pub(super) fn profiles(&self) -> Result<&ProfileIndex> {
         self.products().map(|products| self.profiles.get_or_init(|| ProfileIndex::new(products)))
     }
 

@@ -16,7 +16,7 @@ use super::{
     types::{LetterLine, LetterStatus, RecallLetter},
 };
 use crate::domain::{
-    medicines::service::{own, synonyms},
+    medicines::service::{links, own, synonyms},
     restrictions::{goods::Goods, matching::Matcher},
 };
 use medproof_basics::{
@@ -45,7 +45,7 @@ pub(crate) enum Question {
 }
 
 /// One product, prepared for comparing it with many lines.
-pub(super) struct ComparedProduct<'a> {
+struct ComparedProduct<'a> {
     index: LedgerIndex<'a>,
     member: MemberId,
     codes: Vec<ProductCode>,
@@ -57,7 +57,7 @@ pub(super) struct ComparedProduct<'a> {
 
 impl<'a> ComparedProduct<'a> {
     /// Returns `None` if the product has no name. `new_info` describes one that is not on the ledger yet.
-    pub(super) fn read(
+    fn read(
         index: LedgerIndex<'a>,
         member: MemberId,
         codes: Vec<ProductCode>,
@@ -75,7 +75,7 @@ impl<'a> ComparedProduct<'a> {
     }
 
     /// Returns the open question about a line that would cover the product's goods.
-    pub(super) fn question(&self, line: &LetterLine, batch: SharedBatch) -> Result<Option<Question>> {
+    fn question(&self, line: &LetterLine, batch: SharedBatch) -> Result<Option<Question>> {
         if !self.resembles(line, batch) || is_decided(&self.index, self.member, (line, ""), &self.codes, None)? {
             return Ok(None);
         }
@@ -110,6 +110,24 @@ impl<'a> ComparedProduct<'a> {
     fn resembles(&self, line: &LetterLine, batch: SharedBatch) -> bool {
         let may_share_box = || self.codes.iter().all(|code| line.lacks_scheme_of(code));
         line.profile.as_ref().map_or_else(may_share_box, |stated| stated.resembles(&self.profile, batch))
+    }
+}
+
+impl MedicineFinder<'_> {
+    /// Lists the products that neither their details nor staff have told from the line's medicine.
+    pub(crate) fn unidentified(&self, line: &LetterLine) -> Result<BTreeSet<ProductCode>> {
+        let Self { index, member, .. } = self;
+        let mut found = BTreeSet::new();
+        if line.profile.is_none() && !is_nameless(index, *member, line)? {
+            return Ok(found);
+        }
+        for (product, batch) in self.profiles()?.resembling(index, *member, line)? {
+            let linked = links::products(index, *member, &product)?;
+            if let Some(compared) = ComparedProduct::read(*index, *member, linked, None)? {
+                found.extend(compared.question(line, batch)?.map(|_| product));
+            }
+        }
+        Ok(found)
     }
 }
 

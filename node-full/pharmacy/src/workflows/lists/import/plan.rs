@@ -1,7 +1,10 @@
 //! Works out the changes that importing a list would make.
 
-use super::{differences, origin::Importer, receiving::PlannedQuantity, terms::PlannedTerms};
-use crate::domain::medicines::service::{own, units_of_product, units_per_pack};
+use super::{differences, origin::Importer, receiving::PlannedQuantity};
+use crate::domain::{
+    medicines::service::{own, units_of_product, units_per_pack},
+    prices::Price,
+};
 pub use crate::workflows::lists::types::import::{OutcomeCounts, RowOutcome};
 use medproof_basics::{error::Result, text::unsafe_in_product};
 use medproof_core::{
@@ -70,6 +73,16 @@ struct ImportContext<'a> {
     index: &'a LedgerIndex<'a>,
     member: MemberId,
     today: Day,
+}
+
+/// The prices of one pack, and the codes that are not mapped yet.
+#[derive(Debug, Default)]
+pub(super) struct PlannedTerms {
+    /// By the index of the lot.
+    pub(super) costs: BTreeMap<usize, Price>,
+    /// By the index of the product.
+    pub(super) prices: BTreeMap<usize, Price>,
+    pub(super) codes: Vec<(usize, String)>,
 }
 
 impl ImportPlan {

@@ -33,16 +33,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
 
-/// The prices of one pack, and the codes that are not mapped yet.
-#[derive(Debug, Default)]
-pub(super) struct PlannedTerms {
-    /// By the index of the lot.
-    pub(super) costs: BTreeMap<usize, Price>,
-    /// By the index of the product.
-    pub(super) prices: BTreeMap<usize, Price>,
-    pub(super) codes: Vec<(usize, String)>,
-}
-
 /// A price in a part of a list.
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
