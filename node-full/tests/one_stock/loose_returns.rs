@@ -365,3 +365,23 @@ async fn a_needless_receipt_of_a_return_changes_no_amount() {
         assert!(amounts.starts_with("0 10 ") && amounts.ends_with(revenue), "{path} {is_read}: {amounts}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_returned_box_goes_back_under_its_own_order() {
+    for (amount, is_released) in [(10, false), (4, false), (10, true)] {
+        let node = region().await;
+        let ([_, _, buyer], codes) = sell_twice(&node).await;
+        for code in [&codes[1], &codes[0]] {
+            let done = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": code })).await;
+            let returned = json!({ "dispensing": done["id"], "code": code, "quantity": units(amount) });
+            buyer.post("/v1/dispensings/return", returned).await;
+        }
+        for hold in buyer.get("/v1/stock/quarantine").await["holds"].as_array().unwrap().iter().filter(|_| is_released)
+        {
+            let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
+            buyer.post(&path, json!({ "reason": "Sealed" })).await;
+        }
+        let sent = buyer.post("/v1/stock/return", json!({ "lines": [{ "code": codes[0], "quantity": 1 }] })).await;
+        assert_eq!(sent["entries"][0]["order"], "PO-10", "{amount} {is_released}: {sent}");
+    }
+}

@@ -17,7 +17,7 @@ use crate::domain::{
     stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
-use medproof_core::identity::MemberId;
+use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
 
@@ -129,11 +129,14 @@ pub(crate) fn resolve_leaving(
 ) -> Result<Vec<BookedLine>, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let mut named = Vec::new();
+    let (mut boxes, mut named) = (Vec::new(), Vec::new());
     for line in lines.iter().take(MAX_LINES + 1) {
-        named.push(returned_box_line(&index, origin.member, line)?.unwrap_or_else(|| line.clone()));
+        let (pack, found) = returned_box_line(&index, origin.member, line)?.unzip();
+        boxes.push(pack);
+        named.push(found.unwrap_or_else(|| line.clone()));
     }
-    resolve(node, origin, place, &named)
+    let resolved = resolve(node, origin, place, &named)?.into_iter().zip(boxes);
+    Ok(resolved.map(|(line, pack)| BookedLine { scanned_box: pack.or(line.scanned_box), ..line }).collect())
 }
 
 /// Names the units of a returned box by their batch and hold. One pack means all of them.
@@ -141,7 +144,7 @@ fn returned_box_line(
     index: &LedgerIndex<'_>,
     member: MemberId,
     line: &RequestLine,
-) -> Result<Option<RequestLine>, Problem> {
+) -> Result<Option<(PackId, RequestLine)>, Problem> {
     let scan = line.code.as_deref().filter(|_| line.product.is_none()).map(|code| scanned::subject(index, code));
     let Some(Ok(ItemReference::Pack(pack))) = scan else { return Ok(None) };
     let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
@@ -162,14 +165,15 @@ fn returned_box_line(
     };
     let is_opened = units < own::batch_contents(index.view(), index, &batch.key(member))?.size();
     let rest = u32::try_from(units).ok().filter(|_| is_opened && line.quantity == 1 && line.loose_units.is_none());
-    Ok(Some(RequestLine {
+    let named = RequestLine {
         code: None,
         product: Some(names::product_text(&batch.product)),
         lot: Some(batch.lot.as_str().to_owned()),
         quantity: if rest.is_some() { 0 } else { line.quantity },
         loose_units: rest.or(line.loose_units),
         hold,
-    }))
+    };
+    Ok(Some((pack, named)))
 }
 
 /// Finds the batch of each line.
