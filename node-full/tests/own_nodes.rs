@@ -95,6 +95,27 @@ fn an_invoice_that_has_not_arrived_is_reported_as_missing() {
 }
 
 #[test]
+fn a_corrected_order_or_invoice_does_not_join_the_one_that_waits() {
+    let mut net = start();
+    let [seller, buyer] = [1, 2].map(|at| net.nodes[at].clone());
+    let line = |packs: u32| format!("--line {}={packs}@10", seller.product());
+    buyer.json(&format!("order create --with 2 --number PO-1 --currency CNY {}", line(2)));
+    seller.wait_for_output("order show PO-1", "CNY");
+    net.send_command("stop 1");
+    for (node, command) in
+        [(&buyer, "order create --with 2 --number PO-2 --currency CNY"), (&seller, "order invoice PO-1 --number INV-1")]
+    {
+        let refused = [20, 2].map(|packs| node.output(&format!("{command} {}", line(packs))).contains("was not sent"));
+        assert_eq!(refused, [false, true], "{command}");
+    }
+    net.send_command("start 1");
+    buyer.wait_for_output("order invoices PO-1", "INV-1");
+    seller.wait_for_output("order show PO-2", "CNY");
+    assert_eq!(buyer.json("order invoices PO-1")["invoices"].as_array().unwrap().len(), 1);
+    assert_eq!(buyer.json("order search")["orders"].as_array().unwrap().len(), 2);
+}
+
+#[test]
 fn a_recall_and_a_hold_from_an_outage_are_recorded_afterwards() {
     let mut net = start();
     let [validator, maker, other] = [0, 1, 2].map(|at| net.nodes[at].clone());

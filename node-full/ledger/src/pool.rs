@@ -159,6 +159,13 @@ impl EventPool {
         single_events.next().cloned()
     }
 
+    /// Lists the pending events that are alone in their bundles and meet the condition.
+    pub fn single_events(&self, condition: impl Fn(&Event) -> bool) -> Vec<Event> {
+        let waiting = self.lock();
+        let single = waiting.entries.values().map(|entry| entry.bundle.events()).filter(|events| events.len() == 1);
+        single.flatten().filter(|event| condition(event)).cloned().collect()
+    }
+
     /// Returns the oldest bundles that together fit in `max_bytes` and `max_events`. A bundle that exceeds a limit by
     /// itself is skipped.
     pub fn first(&self, max_bytes: usize, max_events: usize) -> Vec<EventBundle> {

@@ -28,6 +28,7 @@ use medproof_pharmacy::{
         trade::service::{
             orders::{index::OrderIndex, statement::StatementDelivery},
             parties::StepsByMember,
+            pending,
             returns::ReturnAlerts,
         },
     },
@@ -175,10 +176,10 @@ impl Services {
         }
     }
 
-    /// Tells the other party of each order about its counted goods.
+    /// Tells the other party of each order about its counted goods, and resends the steps that an outage has held up.
     async fn run_statements(&self) {
         loop {
-            let is_sent = self.send_statements().await;
+            let (is_sent, ()) = tokio::join!(self.send_statements(), pending::resend(&self.node));
             tokio::time::sleep(if is_sent { SHORT_TICK } else { TICK }).await;
         }
     }

@@ -88,3 +88,34 @@ async fn reading_the_books_and_needless_scans_change_no_amount() {
         assert_eq!(amounts[0], amounts[1], "round {round}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn crediting_the_wrong_invoices_leaves_the_right_one() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for round in 0..6 {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let [invoices, credits] = ["invoices", "credit-notes"].map(|it| format!("/v1/orders/PO-1/{it}"));
+        let line = |quantity: u64, price: &str| json!({ "product": gtin(1), "quantity": quantity, "price": price });
+        let mut bills = vec![
+            ("RIGHT", json!([line(8, "8")])),
+            ("PRICE", json!([line(8, "80")])),
+            ("QUANTITY", json!([line(9 + rng.below(80), "8")])),
+            ("EXTRA", json!([line(8, "8"), { "product": gtin(2), "name": "Otherol", "quantity": 1, "price": "3" }])),
+        ];
+        let mut wrong = Vec::new();
+        while !bills.is_empty() || !wrong.is_empty() {
+            let at = rng.below((bills.len() + wrong.len()) as u64) as usize;
+            if at < bills.len() {
+                let (number, lines) = bills.remove(at);
+                seller.post(&invoices, json!({ "number": number, "lines": lines })).await;
+                wrong.extend((number != "RIGHT").then_some((number, lines)));
+            } else {
+                let (number, lines) = wrong.remove(at - bills.len());
+                seller.post(&credits, json!({ "number": format!("C-{number}"), "lines": lines })).await;
+            }
+        }
+        let net = buyer.get(&credits).await["net_invoices"].take();
+        assert_eq!(crate::stock_balance::fields(&net, &["number", "total"]), json!([["RIGHT", "64.00"]]), "{round}");
+    }
+}

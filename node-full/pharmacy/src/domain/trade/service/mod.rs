@@ -3,6 +3,7 @@
 pub mod delivery;
 pub mod orders;
 pub mod parties;
+pub mod pending;
 pub mod returns;
 
 use crate::domain::trade::types::{NewTradeStep, RecordedTradeStep, TradeDocument, TradeStep, TradeStepKind};
@@ -57,6 +58,9 @@ pub async fn record_step(
         None => {
             let (trade, counterparty) = (new_id(submitter.node, new.trade.as_deref())?, MemberId(new.counterparty));
             let fields = body::TradeStep { trade, follows, counterparty };
+            if new.step == TradeStepKind::Confirmation && follows.is_some() {
+                pending::wait_for_others(submitter.node, call, body::number::CONFIRMATION, follows).await?;
+            }
             block_in_place(|| orders::sequence::check(submitter.node, call.caller.member, new.step, &fields))?;
             submit_step(submitter, call, act(new.step, fields), &new.document).await?
         }

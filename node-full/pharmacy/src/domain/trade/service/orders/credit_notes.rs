@@ -10,7 +10,7 @@ use super::{
     deduction::{self, Deduction},
     find,
     index::Orders,
-    invoices::{self, CREDIT_NOTE, Invoice},
+    invoices::{self, CANCELS, CREDIT_NOTE, Invoice},
     product_key_text,
     tally::Tally,
     unreturned::{self, Unreturned},
@@ -19,13 +19,14 @@ use super::{
 use crate::domain::trade::types::orders::{
     CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine, UnbilledUnits,
 };
-use medproof_basics::code::Code;
+use medproof_basics::{code::Code, keyring::to_hex};
 use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
 use medproof_platform::{
     api::{invalid, problem::Problem},
     submit::{Submitter, call::MemberRequest},
 };
+use medproof_rules::body::TradeId;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -81,8 +82,11 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
     if credit.is_empty() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.credit-nothing"));
     }
-    let Credit { lines, deductions, .. } = credit;
-    Ok(json!({ CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions }))
+    let Credit { lines, deductions, cancels, .. } = credit;
+    let cancels = cancels.map(|id| to_hex(&id.0));
+    Ok(json!({
+        CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions, CANCELS: cancels,
+    }))
 }
 
 /// A credit note that is being drawn up.
@@ -97,6 +101,7 @@ struct Credit<'a> {
     deductions: Vec<Deduction>,
     /// The units that did not come back with their packs, and that no deduction covers.
     unbilled: Vec<UnbilledUnits>,
+    cancels: Option<TradeId>,
 }
 
 impl<'a> Credit<'a> {
@@ -109,7 +114,16 @@ impl<'a> Credit<'a> {
             earlier.insert(product_key_text(&orders.index(), order.head.buyer, &deduction.product)?, deduction);
         }
         earlier.retain(|_, it| it.after > 0);
-        Ok(Self { orders, order, open, earlier, lines: Vec::new(), deductions: Vec::new(), unbilled: Vec::new() })
+        Ok(Self {
+            orders,
+            order,
+            open,
+            earlier,
+            lines: Vec::new(),
+            deductions: Vec::new(),
+            unbilled: Vec::new(),
+            cancels: None,
+        })
     }
 
     const fn is_empty(&self) -> bool {
@@ -125,7 +139,11 @@ impl<'a> Credit<'a> {
         for line in &mut progress {
             line.received += unreturned.get(&line.product).map_or(0, |it| it.packs);
         }
-        for line in invoices::differences(&progress, &self.open, -1) {
+        let excess = invoices::differences(&progress, &self.open, -1);
+        if progress.iter().all(|line| line.returned == 0) {
+            self.find_cancelled(&excess);
+        }
+        for line in excess {
             self.take(&line)?;
         }
         // Like returned packs, returned units wait until the packs that the buyer has are billed.
@@ -156,10 +174,12 @@ impl<'a> Credit<'a> {
     }
 
     /// Credits whole packs. A line that cancels everything billed at its price also ends the deduction at that price.
-    fn for_lines(mut self, lines: Vec<NewOrderLine>) -> Result<Self, Problem> {
+    fn for_lines(mut self, mut lines: Vec<NewOrderLine>) -> Result<Self, Problem> {
+        for line in &mut lines {
+            line.product = product_key_text(&self.orders.index(), self.order.head.buyer, &line.product)?;
+        }
+        self.find_cancelled(&lines);
         for line in lines {
-            let product = product_key_text(&self.orders.index(), self.order.head.buyer, &line.product)?;
-            let line = NewOrderLine { product, ..line };
             self.take(&line)?;
             let price = invoices::price_of(&line);
             let mut billed = self.open.iter().flat_map(|it| it.lines.iter().flatten());
@@ -168,6 +188,15 @@ impl<'a> Credit<'a> {
             self.deductions.extend(earlier.filter(|_| is_cancelled).and_then(|it| it.changed_to(0)));
         }
         Ok(self)
+    }
+
+    /// Makes the lines come off the invoice that they repeat, if any. Otherwise they come off the newest ones.
+    fn find_cancelled(&mut self, lines: &[NewOrderLine]) {
+        if let Some(at) = self.open.iter().rposition(|it| it.has_only(lines)) {
+            let invoice = self.open.remove(at);
+            self.cancels = Some(invoice.id);
+            self.open.push(invoice);
+        }
     }
 
     fn take(&mut self, line: &NewOrderLine) -> Result<(), Problem> {

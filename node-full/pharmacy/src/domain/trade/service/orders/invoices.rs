@@ -13,18 +13,22 @@ use super::{
 use crate::domain::{
     money::Money,
     trade::{
-        service::submit_step,
+        service::{pending, submit_step},
         types::orders::{NewInvoice, NewOrder, NewOrderLine, OrderInvoice, OrderInvoiceList, OrderLine},
     },
 };
-use medproof_basics::{clock::format_day, code::Code, keyring::to_hex};
+use medproof_basics::{
+    clock::format_day,
+    code::Code,
+    keyring::{from_hex, to_hex},
+};
 use medproof_core::identity::{Day, MemberId};
 use medproof_ledger::{documents, node::Node};
 use medproof_platform::{
     api::{invalid, problem::Problem},
     submit::{Submitter, call::MemberRequest},
 };
-use medproof_rules::body::{Act, TradeId, TradeStep};
+use medproof_rules::body::{Act, TradeId, TradeStep, number};
 use serde_json::{Value, json};
 use std::{collections::HashMap, num::NonZeroU32};
 use tokio::task::block_in_place;
@@ -40,6 +44,8 @@ pub(crate) struct Invoice {
     pub(crate) lines: Option<Vec<NewOrderLine>>,
     /// A credit note's deductions; `None` if they are unreadable.
     pub(crate) deductions: Option<Vec<Deduction>>,
+    /// The invoice that a credit note cancels.
+    cancels: Option<TradeId>,
 }
 
 /// Issues an invoice as the seller of the order with this number or ID.
@@ -62,9 +68,11 @@ pub(super) async fn issue(
 ) -> Result<Invoice, Problem> {
     let (seller, id) = (call.caller.member, step_id(b"medproof invoice", call)?);
     let _guard = lock(submitter.node, seller).await?;
+    let head = block_in_place(|| find(&Orders::read(submitter.node)?, seller, name, OrderRole::Seller))?;
+    pending::wait_for_others(submitter.node, call, number::SALE, Some(head.id)).await?;
     let orders = &block_in_place(|| Orders::read(submitter.node))?;
     if orders.id_of(id)?.is_none() {
-        let order = block_in_place(|| Order::load(orders, find(orders, seller, name, OrderRole::Seller)?))?;
+        let order = block_in_place(|| Order::with_id(orders, head.id))?;
         if order.head.seller != Some(seller) {
             return Err(wrong_supplier(order.label(), seller));
         }
@@ -89,12 +97,29 @@ pub(super) fn net(orders: &Orders, head: &OrderHead) -> Result<Vec<Invoice>, Pro
     let mut invoices = read(orders, head, INVOICE)?;
     let position = |id| head.sales.iter().position(|sale| sale.id == id);
     for note in read(orders, head, CREDIT_NOTE)? {
-        for line in note.lines.iter().flatten() {
+        let lines = note.lines.unwrap_or_default();
+        if let Some(at) = invoices.iter().position(|it| Some(it.id) == note.cancels && it.has_only(&lines)) {
+            invoices.remove(at);
+            continue;
+        }
+        for line in &lines {
             let earlier = invoices.iter().take_while(|it| position(it.id) < position(note.id)).count();
             take(&mut invoices, earlier, line);
         }
     }
     Ok(invoices)
+}
+
+impl Invoice {
+    /// Returns true if [`take`] would take exactly these lines off it, and leave nothing.
+    pub(super) fn has_only(&self, lines: &[NewOrderLine]) -> bool {
+        let mut rest =
+            vec![Self { number: String::new(), currency: None, lines: self.lines.clone(), deductions: None, ..*self }];
+        let is_taken = |line: &NewOrderLine| {
+            take(&mut rest, 1, line).iter().map(|it| it.quantity.get()).sum::<u32>() == line.quantity.get()
+        };
+        lines.iter().all(is_taken) && rest.is_empty()
+    }
 }
 
 /// Takes the packs of `line` off the newest of the first `count` invoices, and returns them with their prices. A line with a
@@ -148,7 +173,8 @@ pub(super) fn read(orders: &Orders, head: &OrderHead, field: &str) -> Result<Vec
         let number = number.unwrap_or_else(|| short_id(sale.id));
         let deductions = stored.as_ref().and_then(|it| it.get(deduction::FIELD));
         let deductions = deductions.map_or(Some(Vec::new()), |it| serde_json::from_value(it.clone()).ok());
-        invoices.push(Invoice { id: sale.id, number, day: sale.day, currency, lines, deductions });
+        let cancels = stored.as_ref().and_then(|it| from_hex(it.get(CANCELS)?.as_str()?)).map(TradeId);
+        invoices.push(Invoice { id: sale.id, number, day: sale.day, currency, lines, deductions, cancels });
     }
     Ok(invoices)
 }
@@ -231,3 +257,5 @@ pub(super) fn differences(lines: &[OrderLine], invoices: &[Invoice], sign: i128)
 const INVOICE: &str = "number";
 /// The same in a credit note's document.
 pub(super) const CREDIT_NOTE: &str = "credit_note";
+/// The field of a credit note that has the ID of the invoice that it cancels.
+pub(super) const CANCELS: &str = "cancels";

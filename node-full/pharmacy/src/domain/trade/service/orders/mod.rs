@@ -30,7 +30,7 @@ mod unreturned;
 pub mod view;
 
 use self::store::OUTSIDE_ORDERS;
-use super::{parties, submit_step};
+use super::{parties, pending, submit_step};
 use crate::domain::money::Money;
 use crate::domain::trade::{
     service::orders::index::Orders,
@@ -65,7 +65,7 @@ use medproof_platform::{
 };
 use medproof_rules::{
     Rule,
-    body::{Act, TradeId, TradeStep},
+    body::{Act, TradeId, TradeStep, number},
 };
 pub(crate) use product::{product_key, product_key_text};
 use serde_json::json;
@@ -120,6 +120,9 @@ pub(crate) async fn place(
     let supplier = checked_supplier(submitter.node, buyer, &new.supplier)?;
     let _guard = lock(submitter.node, buyer).await?;
     let id = step_id(b"medproof order", call)?;
+    if supplier.member.is_some() || new.number.is_some() {
+        pending::wait_for_others(submitter.node, call, number::ORDER, None).await?;
+    }
     let orders = block_in_place(|| Orders::read(submitter.node))?;
     if orders.id_of(id)?.is_none() {
         let document = OrderDocument::new(&orders.index(), buyer, new)?;
@@ -329,6 +332,11 @@ fn find(orders: &Orders, member: MemberId, name: &str, role: OrderRole) -> Resul
     let buyer = if let OrderRole::SellerTo(buyer) = role { buyer } else { member };
     if found.iter().any(|head| head.buyer == buyer) {
         found.retain(|head| head.buyer == buyer);
+    }
+    // A buyer that has used a number twice cancels one of the orders.
+    let is_one_buyer = found.windows(2).all(|pair| matches!(pair, [one, other] if one.buyer == other.buyer));
+    if is_one_buyer && found.iter().any(|head| head.cancelled_at.is_none()) {
+        found.retain(|head| head.cancelled_at.is_none());
     }
     let problem = |code: Code| {
         Problem::new(code).with("number", printable_name(&name.chars().take(MAX_QUOTED_CHARS).collect::<String>()))
