@@ -1,7 +1,9 @@
 //! Seeded bookings and reversals of both parties of an order, in any sequence.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, Staff, gtin, region,
+    HOSPITAL, OTHER_HOSPITAL, Staff, gtin,
+    prescriptions::with,
+    region,
     wholesale::{SHIP, TAKE_BACK, goods, order_counted, sell, stock_up},
 };
 use crate::rng::{SeededRng, env_or};
@@ -118,4 +120,54 @@ async fn crediting_the_wrong_invoices_leaves_the_right_one() {
         let net = buyer.get(&credits).await["net_invoices"].take();
         assert_eq!(crate::stock_balance::fields(&net, &["number", "total"]), json!([["RIGHT", "64.00"]]), "{round}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn both_parties_see_what_is_on_the_road_in_each_direction() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    let mut after_refusal = 0;
+    for round in 0..5 {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let [mut outward, mut kept, mut homeward, mut refused] = [0; 4];
+        for step in 0..20 {
+            let packs = 1 + rng.below(3) as u32;
+            let request = with(goods("A1", packs), "delivery_note", format!("N{step}"));
+            match rng.below(5) {
+                0 if outward + kept + packs <= 10 => {
+                    seller.post(SHIP, goods("A1", packs)).await;
+                    outward += packs;
+                }
+                1 if outward >= packs => {
+                    buyer.post("/v1/goods-in", request).await;
+                    [outward, kept] = [outward - packs, kept + packs];
+                }
+                // While a return is on its way, goods that come back are taken for that.
+                2 if outward >= packs && homeward == 0 => {
+                    seller.post(TAKE_BACK, goods("A1", packs)).await;
+                    [outward, refused] = [outward - packs, refused + packs];
+                }
+                3 if kept >= packs => {
+                    buyer.post("/v1/stock/return", goods("A1", packs)).await;
+                    [kept, homeward] = [kept - packs, homeward + packs];
+                    after_refusal += u32::from(refused > 0);
+                }
+                4 if homeward >= packs => {
+                    seller.post(TAKE_BACK, goods("A1", packs)).await;
+                    homeward -= packs;
+                }
+                _ if outward + kept == 0 => {
+                    seller.post(SHIP, goods("A1", 6)).await;
+                    outward += 6;
+                }
+                _ => continue,
+            }
+            for staff in [seller, buyer] {
+                let batch = staff.get("/v1/stock/shipments?order=PO-1").await["batches"][0].take();
+                assert_eq!([&batch["in_transit"], &batch["returning"]], [outward, homeward], "{round} {step}");
+                assert_eq!(staff.get("/v1/purchase-orders/PO-1").await["lines"][0]["in_transit"], outward);
+            }
+        }
+    }
+    assert!(after_refusal > 0);
 }

@@ -13,7 +13,7 @@ use medproof_core::{
 use medproof_ledger::node::Node;
 use medproof_platform::{
     api::problem::Problem,
-    submit::call::{MemberRequest, RETRY_S, commit_timeout},
+    submit::call::{MemberRequest, commit_timeout},
 };
 use medproof_rules::body::{EventBody, TradeId, number};
 use std::time::{Duration, Instant};
@@ -46,8 +46,9 @@ pub(super) async fn wait_for_others(
     let start = Instant::now();
     while !node.ledger().pool().single_events(is_other).is_empty() {
         if start.elapsed() > MAX_WAIT.min(commit_timeout(node) / 2) {
-            let problem = Problem::new(Code::NodeBusy).because("invalid.step-pending").advise("advice.step-pending");
-            return Err(problem.retry_after_s(RETRY_S));
+            return Err(Problem::new(Code::RequestOrderStep)
+                .because("invalid.step-pending")
+                .advise("advice.step-pending"));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }

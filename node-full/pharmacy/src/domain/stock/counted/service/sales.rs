@@ -128,8 +128,9 @@ fn commit(
         order: Some(sale.reference(is_return).text()),
         ..EntryDetails::default()
     };
-    let entries =
-        writer::commit(node, origin, EntryKind::SupplierReturn, |journal| book(journal, &sale, &lines, details))?;
+    let entries = writer::commit(node, origin, EntryKind::SupplierReturn, |journal| {
+        sale.note_refusals(journal.tx, || book(journal, &sale, &lines, details))
+    })?;
     node.local_changes().note(origin.member, LocalChange::Orders);
     Ok(entries)
 }

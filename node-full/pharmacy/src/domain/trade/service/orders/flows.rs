@@ -14,17 +14,29 @@ pub(super) struct Flows {
     pub(super) received: u64,
     pub(super) returned: u64,
     pub(super) taken_back: u64,
+    /// The part of `taken_back` that the seller has noted as refused at the door.
+    noted_refused: u64,
 }
 
 impl Flows {
+    /// Returns the packs that came back without a return, so that they explain no later one. A receipt can disprove that.
+    pub(super) fn refused(&self) -> u64 {
+        self.noted_refused.min(self.taken_back).min(self.shipped.saturating_sub(self.received))
+    }
+
+    /// Returns the returned packs that the seller has not taken back.
+    pub(super) fn returning(&self) -> u64 {
+        self.returned.saturating_sub(self.taken_back - self.refused())
+    }
+
     /// Returns the shipped packs that have neither arrived nor been refused at the door.
-    pub(super) const fn lacking(&self) -> u64 {
-        self.shipped.saturating_sub(self.received + self.taken_back.saturating_sub(self.returned))
+    pub(super) fn lacking(&self) -> u64 {
+        self.shipped.saturating_sub(self.received + self.taken_back.saturating_sub(self.returned).max(self.refused()))
     }
 
     /// Returns the returned packs that the seller has not taken back, without those that it never shipped as this batch.
-    pub(super) const fn not_back(&self) -> u64 {
-        self.returned.saturating_sub(self.taken_back + self.received.saturating_sub(self.shipped))
+    pub(super) fn not_back(&self) -> u64 {
+        self.returning().saturating_sub(self.received.saturating_sub(self.shipped))
     }
 
     /// Returns the packs that the seller has taken back, although the buyer has neither returned nor refused them.
@@ -47,6 +59,7 @@ pub(super) fn sum_flows(orders: &Orders, tally: &Tally) -> Result<FlowsByBatch, 
         let flows = line(&mut all, tally.seller.as_ordered(&it.product)?, &it.lot, false);
         flows.shipped += u64::from(it.sent);
         flows.taken_back += u64::from(it.received);
+        flows.noted_refused += u64::from(it.refused);
     }
     for it in &tally.buyer.batches {
         let flows = line(&mut all, tally.buyer.as_ordered(&it.product)?, &it.lot, false);

@@ -97,7 +97,7 @@ pub async fn create(
     call: &MemberRequest<'_>,
     new: &NewOrder,
 ) -> Result<PurchaseOrder, Problem> {
-    let order = place(submitter, call, new).await?;
+    let order = submit(submitter, call, (new, true)).await?;
     submitter.node.local_changes().note(call.caller.member, LocalChange::Orders);
     Ok(order)
 }
@@ -116,11 +116,20 @@ pub(crate) async fn place(
     call: &MemberRequest<'_>,
     new: &NewOrder,
 ) -> Result<PurchaseOrder, Problem> {
+    submit(submitter, call, (new, false)).await
+}
+
+async fn submit(
+    submitter: Submitter<'_>,
+    call: &MemberRequest<'_>,
+    (new, is_typed): (&NewOrder, bool),
+) -> Result<PurchaseOrder, Problem> {
     let buyer = call.caller.member;
     let supplier = checked_supplier(submitter.node, buyer, &new.supplier)?;
     let _guard = lock(submitter.node, buyer).await?;
     let id = step_id(b"medproof order", call)?;
-    if supplier.member.is_some() || new.number.is_some() {
+    // A contract cannot mistype its order, and would give up after a refusal.
+    if is_typed && (supplier.member.is_some() || new.number.is_some()) {
         pending::wait_for_others(submitter.node, call, number::ORDER, None).await?;
     }
     let orders = block_in_place(|| Orders::read(submitter.node))?;

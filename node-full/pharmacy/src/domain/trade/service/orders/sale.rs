@@ -8,16 +8,16 @@ use super::{
     index::Orders,
     movement::wrong_supplier,
     product_key,
-    statement::SaleReference,
+    statement::{REFUSED, SaleReference},
     tally::Tally,
 };
-use medproof_basics::db::Readable;
+use medproof_basics::db::{Readable, Transaction};
 use medproof_core::{
     identity::{MemberId, ProductCode},
     leaf::{Leaf, MemberState},
 };
 use medproof_ledger::node::Node;
-use medproof_platform::api::{invalid, names::product_text, problem::Problem};
+use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
 use medproof_rules::Rule;
 use std::collections::BTreeMap;
 
@@ -87,6 +87,28 @@ impl Sale {
             if let Some(problem) = allowance.take(&[(product, new)])?.filter(|_| new > 0) {
                 return Err(problem.extra("item", item));
             }
+        }
+        Ok(())
+    }
+
+    /// Runs a booking, and notes the packs in transit that it has taken back. Forgets the refusals that a receipt has disproved.
+    pub(crate) fn note_refusals(
+        &self,
+        tx: &Transaction<'_>,
+        book: impl FnOnce() -> Result<(), Problem>,
+    ) -> Result<(), Problem> {
+        let Self { orders, order } = self;
+        let before = sum_flows(orders, &Tally::with_reserved(orders, tx, order)?)?;
+        book()?;
+        let tally = Tally::with_reserved(orders, tx, order)?;
+        let mut after = sum_flows(orders, &tally)?;
+        for batch in tally.seller.batches.iter().filter(|it| it.received > 0) {
+            let key = (tally.seller.as_ordered(&batch.product)?, batch.lot.to_ascii_uppercase(), false);
+            let flows = before.get(&key).zip(after.remove(&key));
+            let refused = flows.map_or(0, |(old, new)| old.refused() + old.lacking().saturating_sub(new.lacking()));
+            let (Some(seller), Ok(refused)) = (order.head.seller, u32::try_from(refused)) else { continue };
+            let key = (order.head.id, seller, names::product(&batch.product)?, names::lot(&batch.lot)?);
+            REFUSED.set(tx, &key, (refused > 0).then_some(&refused))?;
         }
         Ok(())
     }

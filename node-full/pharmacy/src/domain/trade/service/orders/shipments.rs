@@ -124,7 +124,7 @@ fn describe(orders: &Orders, order: &Order, tally: &Tally, flows: &FlowsByBatch)
         // The product's totals are the limit, because the parties may disagree about the batch.
         let total = progress.get(&product_key(index, order.head.buyer, product)?).copied().unwrap_or_default();
         let opened = opened.iter().find(|one| !has_serials && one.product == *product && is_same_lot(one.lot, &it.lot));
-        let returning = it.returned.saturating_sub(it.taken_back) + u64::from(opened.is_some_and(|it| it.is_extra));
+        let returning = it.returning() + u64::from(opened.is_some_and(|it| it.is_extra));
         batches.extend((it.shipped + it.taken_back + returning > 0).then(|| ShippedBatch {
             order: order.id_text(),
             number: order.label(),

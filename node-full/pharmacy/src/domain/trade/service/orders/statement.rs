@@ -53,6 +53,9 @@ pub(super) struct BatchFlow {
     pub(super) lot: String,
     pub(super) sent: u32,
     pub(super) received: u32,
+    /// The packs among a seller's received ones that had not reached the buyer, as far as the seller knew.
+    #[serde(default)]
+    pub(super) refused: u32,
     /// The returned base units beyond whole packs, and those of a full pack. They count as one of the returned packs.
     #[serde(default)]
     pub(super) opened: Option<(u32, u32)>,
@@ -72,6 +75,7 @@ impl Statement {
         for row in FLOWS.under(rows, &(order.head.id, party)) {
             let (key, (sent, received)) = row?;
             let opened = LOOSE_RETURNED.get(rows, &key)?;
+            let refused = REFUSED.get(rows, &key)?.unwrap_or(0);
             let (.., product, lot) = key;
             let [sent, received] = [sent, received].map(|packs| u32::try_from(packs.max(0)).unwrap_or(u32::MAX));
             own.batches.push(BatchFlow {
@@ -79,6 +83,7 @@ impl Statement {
                 lot: lot.as_str().into(),
                 sent,
                 received,
+                refused,
                 opened,
             });
         }
@@ -194,6 +199,9 @@ pub(crate) fn note_entry(
         (sent + add_returned(tx, &key, -units, size)?, received)
     };
     FLOWS.insert(tx, &key, &flow)?;
+    if REFUSED.get(tx, &key)?.is_some_and(|refused| i64::from(refused) > flow.1) {
+        REFUSED.insert(tx, &key, &u32::try_from(flow.1).unwrap_or(0))?;
+    }
     queue(tx, &head, member)
 }
 
@@ -251,6 +259,8 @@ fn event(node: &Node, key @ (member, id): (MemberId, TradeId), request: &Digest)
 const NEWEST: Table<(MemberId, TradeId), (Digest, Digest)> = Table::new("order-statement");
 /// The packs that a party has sent and received.
 pub(super) const FLOWS: Table<FlowKey, (i64, i64)> = Table::new("order-counted-flow");
+/// The packs that a seller has taken back while they were in transit.
+pub(super) const REFUSED: Table<FlowKey, u32> = Table::new("order-counted-refused");
 /// The returned base units beyond whole packs, and those of a full pack.
 pub(super) const LOOSE_RETURNED: Table<FlowKey, (u32, u32)> = Table::new("order-counted-opened");
 /// The first journal entry of each sale of a batch.

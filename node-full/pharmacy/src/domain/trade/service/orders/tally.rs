@@ -258,16 +258,20 @@ impl Tally {
             progress.received = progress.received.saturating_sub(1);
             progress.returned += u64::from(*is_return);
         }
-        let mut flows: BTreeMap<_, [u64; 2]> = counts.keys().map(|key| (key.clone(), [0; 2])).collect();
+        let mut flows: BTreeMap<_, [u64; 3]> = counts.keys().map(|key| (key.clone(), [0; 3])).collect();
         for batch in self.seller.batches.iter().filter(|it| it.sent > 0 || it.received > 0) {
-            let [sent, taken_back] = flows.entry(key_of(&self.seller.as_ordered(&batch.product)?)?).or_default();
+            let [sent, taken_back, refused] =
+                flows.entry(key_of(&self.seller.as_ordered(&batch.product)?)?).or_default();
             *sent += u64::from(batch.sent);
             *taken_back += u64::from(batch.received);
+            *refused += u64::from(batch.refused.min(batch.received));
         }
-        for (key, [sent, taken_back]) in flows {
+        for (key, [sent, taken_back, refused]) in flows {
             let it = counts.entry(key).or_default();
             let sent = sent + it.returned_by_count;
             // Goods that the buyer has refused at the door come back without a return.
+            let refused = refused.min(sent.saturating_sub(it.received + it.returned));
+            let [sent, taken_back] = [sent - refused, taken_back - refused];
             it.counted_in_transit = sent.cast_signed() - (it.received + it.returned.max(taken_back)).cast_signed();
             it.in_transit = it.counted_in_transit.max(0).unsigned_abs();
             it.counted_not_back = it.returned.min(sent).cast_signed() - taken_back.cast_signed();
