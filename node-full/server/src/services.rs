@@ -20,7 +20,7 @@ use medproof_pharmacy::{
         },
         stock::{
             counted as bulk,
-            counted::service::disputed_batches::BatchComparison,
+            counted::service::{destroyed_boxes::DestroyedBoxes, disputed_batches::BatchComparison},
             has_had,
             inventory::service::{book, held_packs::HoldNotes, opened::OpenedPackList},
         },
@@ -105,6 +105,7 @@ impl Services {
         suspects::service::migrate(&node)?;
         migration::migrate(&node)?;
         ReturnInspection::start(&node)?;
+        DestroyedBoxes::start(&node)?;
         let records = PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone());
         records.set_time_zone(node.time_zone().clone());
         Ok(Self {
@@ -348,6 +349,9 @@ impl Services {
             job::resume_all(db, &boxes),
             job::resume_all(db, &corrections)
         );
+        if let Err(error) = block_in_place(|| projection::catch_up(&self.node, &DestroyedBoxes(&self.node))) {
+            tracing::error!(code = error.code().as_str(), "the contents of a destroyed box were not written off");
+        }
         for member in self.node.author().members() {
             booking::follow_surpluses(&self.node, member);
         }

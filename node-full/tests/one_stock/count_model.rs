@@ -70,17 +70,23 @@ impl Shelves<'_> {
         staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Monthly" })).await;
     }
 
-    /// Dispenses a counted box, takes tablets back in it, and writes those off by its code.
-    async fn return_box(&mut self, serial: &str, tablets: u64) {
+    /// Dispenses a counted box, takes tablets back in it, and writes those off by its code, in one of four ways.
+    async fn return_box(&mut self, serial: &str, tablets: u64, way: u64) {
         let (staff, code) = (self.staff, pack_code(&gtin(1), "A1", serial));
         let given = json!({ "patient": staff.patient().await, "code": code, "location": "Store" });
         let id = &staff.post(DISPENSE, given).await["id"];
         staff
             .post(&format!("{DISPENSE}/return"), json!({ "dispensing": id, "code": code, "quantity": units(tablets) }))
             .await;
-        staff
-            .post("/v1/stock/write-off", json!({ "reason": "Opened", "lines": [{ "code": code, "quantity": 1 }] }))
-            .await;
+        let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+        for hold in holds.as_array().unwrap().iter().filter(|it| way > 1 && it["reason"] == "patient-return") {
+            let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
+            staff.post(&path, json!({ "reason": "Sealed" })).await;
+        }
+        let by_count = json!({ "reason": "Opened", "lines": [{ "code": code, "quantity": 1 }] });
+        let (path, body) =
+            [("/v1/stock/write-off", by_count), ("/v1/packs/destroy", json!([code]))][way as usize % 2].clone();
+        staff.post(path, body).await;
         self.counted[0] -= 10;
     }
 
@@ -145,10 +151,23 @@ async fn each_location_has_what_its_last_count_and_the_work_since_leave() {
                     shelves.act("quarantine", at).await;
                 }
                 6 if step > 10 && !is_last => {
-                    shelves.act("destroy", at).await;
+                    shelves.act(["destroy", "return-outside?supplier=Example"][step % 2], at).await;
                     shelves.packs.remove(at);
                 }
-                7 => shelves.return_box(&format!("R{step}"), 1 + rng.below(10)).await,
+                11 if step > 10 && !is_last && !pack.is_held && pack.unnoticed == 0 => {
+                    let Pack { code, surplus, on_ledger, .. } = shelves.packs.remove(at);
+                    let request = json!({ "patient": staff.patient().await, "code": code });
+                    let done = staff.post(DISPENSE, request.clone()).await;
+                    assert_eq!(done["quantity"]["value"], on_ledger);
+                    assert_eq!(done["warnings"].to_string().contains("surplus-in-box"), surplus > 0, "{seed} {step}");
+                    if surplus > 0 {
+                        assert_eq!(
+                            staff.post(DISPENSE, with(request, "quantity", units(surplus))).await["quantity"]["value"],
+                            surplus
+                        );
+                    }
+                }
+                7 => shelves.return_box(&format!("R{step}"), 1 + rng.below(10), rng.below(4)).await,
                 8..=10 => {
                     let location = pack.location;
                     shelves.count(location, rng.below(2) == 0).await;

@@ -9,7 +9,7 @@ use super::{
 };
 use medproof_basics::db::{Table, Transaction};
 use medproof_core::identity::{Lot, MemberId, ProductCode};
-use medproof_rules::body::SiteId;
+use medproof_rules::body::{SiteId, number};
 use serde_json::{Value, json};
 
 const STORE: Option<&str> = Some("Store");
@@ -438,4 +438,33 @@ async fn the_code_of_a_returned_box_takes_its_own_units() {
             staff.send(&path, &json!({ "reason": "Opened", "lines": [{ "code": code, "quantity": 1 }] })).await;
         assert_eq!((super::warnings(&by_box), on_hand_and_usable(staff).await), ("", [10, 10]), "{}", by_box.text());
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_with_a_surplus_is_one_box_in_a_recall_and_goes_back_with_it() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    stock_up(staff, 1).await;
+    let code = pack_code(&gtin(1), "A1", "S1");
+    staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": code, "amount": 5 })).await;
+    staff.post("/v1/stocktakes", json!({})).await;
+    staff.post(COUNT, json!({ "opened": [{ "code": code, "left": 7 }] })).await;
+    approve(staff).await;
+    let too_many = json!({ "patient": staff.patient().await, "code": code, "amount": 7 });
+    let refusal = staff.send(DISPENSE, &too_many).await.text();
+    assert!(refusal.contains("further units in this box: 2"), "{refusal}");
+    let amounts = staff.amounts().await;
+    staff.post("/v1/packs/sample", json!([code])).await;
+    assert_eq!(on_hand_and_usable(staff).await, [0, 0]);
+    staff.post(&format!("/v1/packs/undo?kind={}", number::SAMPLE.0), json!([code])).await;
+    assert_eq!((on_hand_and_usable(staff).await, staff.amounts().await), ([7, 7], amounts));
+    staff.notice(&gtin(1), "A1").await;
+    for expected in [[1, 0], [0, 1]] {
+        let collection = staff.progress(&gtin(1), "A1").await["collection"].take();
+        assert_eq!([&collection["uncollected"], &collection["collected"]], expected);
+        staff.send("/v1/stock/holds", &json!({ "reason": "recall", "lines": [{ "code": code }] })).await;
+    }
+    staff.post("/v1/packs/return-outside?supplier=Example", json!([code])).await;
+    assert_eq!(staff.get("/v1/stock/value?from=2020-01-01").await["sum"]["returns"]["amount"], "7.00");
+    assert_eq!(staff.progress(&gtin(1), "A1").await["collection"]["collected"], 1);
 }

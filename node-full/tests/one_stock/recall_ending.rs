@@ -112,3 +112,15 @@ async fn a_returned_pack_is_collected_although_it_is_on_hold_for_its_temperature
     let collection = maker.progress(&gtin(1), "A1").await["collection"].take();
     assert_eq!([&collection["uncollected"], &collection["collected"]], [0, 1]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn collected_counted_stock_is_in_quarantine() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 5, "10").await;
+    recall(&node).await;
+    let lines = [json!({ "product": gtin(1), "lot": "A1", "quantity": 3 })];
+    staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": lines })).await;
+    let counts = staff.progress(&gtin(1), "A1").await["without_serials"].take();
+    assert_eq!([&counts["on_hand"], &counts["quarantined"]], [2, 3]);
+}

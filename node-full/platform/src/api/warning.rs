@@ -79,6 +79,8 @@ pub enum Warning {
     SuspectPack,
     /// The rest of the delivery was refused after these packs had been received. Send it again for the rest.
     PartlyReceived,
+    /// The box has further units that a stocktake found. If the patient gets them, dispense the box again.
+    SurplusInBox,
 }
 
 impl Warning {

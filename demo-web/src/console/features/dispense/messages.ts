@@ -174,6 +174,10 @@ export const WARNINGS: Partial<Record<Schema<"RequestWarning">, Text>> = {
     "This serial number has been reported as suspect, so the pack may be a copy. Check its alert before you hand it over.",
     "该追溯码已被报告为可疑，本盒可能是仿冒品。交给患者前请先核实相应警报。",
   ],
+  "surplus-in-box": [
+    "A stocktake found further units in this box, which are not included. If the patient gets them, scan the box again.",
+    "该药盒另有盘盈数量，未计入本次发药。如一并发给患者，请再次扫码。",
+  ],
   "part-on-hold": [
     "Part of this batch is on hold here. Check that you took none of that part.",
     "本库位该批号有部分药品已隔离，请确认未从隔离药品中取药。",

@@ -249,7 +249,10 @@ async fn hand_out<S: ActionParams<Error = Problem> + Copy>(
             handout.require_new_portion(&pack)?;
             match from_unavailable_pack(handout, &pack).await? {
                 Some(done) => Ok(done),
-                None => from_pack(submitter, handout, params, pack).await,
+                None => {
+                    let done = from_pack(submitter, handout, params, pack.clone()).await;
+                    returned_box::point_to_surplus(handout, &pack, done)
+                }
             }
         }
     }

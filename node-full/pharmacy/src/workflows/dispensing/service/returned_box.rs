@@ -8,13 +8,14 @@ use crate::{
             usability::{Purpose, Usability},
         },
         scanned,
-        stock::counted::service::{batch::Amount, returned_boxes, scan::NamedBatch},
+        stock::counted::service::{batch::Amount, returned_boxes, scan::NamedBatch, surplus, surplus_boxes},
     },
     workflows::dispensing::types::DispensingRecord,
 };
+use medproof_basics::code::Code;
 use medproof_core::identity::PackId;
 use medproof_ledger::index::LedgerIndex;
-use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
 use medproof_rules::Rule;
 use tokio::task::block_in_place;
 
@@ -27,6 +28,28 @@ pub(super) async fn dispense(handout: &Handout<'_>, pack: &PackId) -> Result<Opt
     }
     let _guard = node.db().mutex("returned-box", pack).lock_owned().await;
     block_in_place(|| book(handout, pack))
+}
+
+/// Tells staff of a surplus in the box, if its pack is now empty on the ledger or has too few units.
+pub(super) fn point_to_surplus(
+    handout: &Handout<'_>,
+    pack: &PackId,
+    mut done: Result<DispensingRecord, Problem>,
+) -> Result<DispensingRecord, Problem> {
+    let (member, view) = (handout.call.caller.member, handout.node.view());
+    // The dispensing may be booked, so a failure to read this must not fail the request.
+    let Ok(units @ 1..) = surplus::of_pack(&view, &(member, pack.clone())) else { return done };
+    if let Ok(record) = &mut done {
+        let is_left =
+            returned_boxes::available(&LedgerIndex::new(&view), member, pack, None).is_ok_and(|it| it.is_some());
+        record.warnings.extend(is_left.then_some(Warning::SurplusInBox));
+    }
+    done.map_err(|problem| match problem.known() {
+        Some(Code::Rule(Rule::QuantityShort | Rule::QuantityOver)) => {
+            problem.advise("advice.surplus-in-box").with("count", units)
+        }
+        _ => problem,
+    })
 }
 
 fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>, Problem> {
@@ -48,6 +71,7 @@ fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>
     }
     // Like any pack with a serial, the box leaves from where it is.
     let chosen = counted::chosen_site(node, member, request.location.as_deref(), handout.site)?;
+    let chosen = chosen.or(surplus_boxes::site_of(&view, &(member, pack.clone()))?);
     let site = match (chosen, batch.sites(&view, member)?.as_slice()) {
         (Some(site), _) | (None, &[site]) => site,
         (None, sites) if sites.is_empty() || sites.contains(&handout.site) => handout.site,

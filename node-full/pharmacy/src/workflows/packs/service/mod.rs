@@ -18,7 +18,10 @@ pub mod verdicts;
 use crate::domain::{
     action::{self, ActionParams},
     restrictions::{arrivals::ReturnInspection, quarantines},
-    stock::{inventory::service::book::MOVEMENT_KINDS, notes::MovementNote},
+    stock::{
+        counted::service::destroyed_boxes::DestroyedBoxes, inventory::service::book::MOVEMENT_KINDS,
+        notes::MovementNote,
+    },
     trade::service::orders::movement::OrderCheck,
 };
 use crate::workflows::stocktakes::service::booking::follow_surpluses;
@@ -39,7 +42,7 @@ use medproof_ledger::{
 };
 use medproof_platform::{
     api::{names::parameter, problem::Problem, warning::Warning},
-    history,
+    history, projection,
     submit::{Submitter, actor, actor::RequestActor, call::MemberRequest, outbox::ItemLockGuard},
 };
 use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, EventPackRef, number};
@@ -100,6 +103,9 @@ pub async fn act<S: ActionParams<Error = Problem>>(
         action.keep_in_quarantine(&entries)?;
     }
     let acted = action.act(&mut entries).await?;
+    if kind == number::DESTROY {
+        block_in_place(|| projection::catch_up(submitter.node, &DestroyedBoxes(submitter.node)))?;
+    }
     if kind == number::RECEIVE {
         ReturnInspection(submitter).resume().await;
     } else if !matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY) {

@@ -4,6 +4,7 @@ use super::{PackAction, entry::ParsedItem};
 use crate::domain::{
     action::ActionParams,
     restrictions::{handed_over, types::HoldReason},
+    stock::counted::service::returned_boxes,
     suspects::{
         service as suspects,
         service::{Incident, Inspector, Sighting},
@@ -26,6 +27,9 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
                 if matches!(self.kind, number::SHIP | number::SHIP_OUTSIDE) =>
             {
                 problem.advise("advice.shipped-before")
+            }
+            Some(Code::Rule(Rule::State(State::Dispensed, _))) if self.has_counted_units(entry)? => {
+                problem.advise("advice.box-counted")
             }
             Some(Code::Rule(Rule::UnitTooDeep)) if self.kind == number::SHIP_OUTSIDE => {
                 problem.because("invalid.pallet-outside").advise("advice.pallet-outside")
@@ -81,6 +85,15 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
         }
         Ok(refused)
+    }
+
+    /// Returns true if the entry names a box whose contents the member has as counted stock.
+    fn has_counted_units(&self, entry: &ParsedItem) -> Result<bool> {
+        let view = self.submitter.node.view();
+        let index = LedgerIndex::new(&view);
+        let Ok((ItemReference::Pack(pack), _)) = &entry.read else { return Ok(false) };
+        let Some(pack) = index.canonical_pack(pack)? else { return Ok(false) };
+        returned_boxes::has_units(&index, self.call.caller.member, &pack)
     }
 
     /// Returns true if the pack went back to an outside supplier. The ledger shows it as exported, but unlike a real

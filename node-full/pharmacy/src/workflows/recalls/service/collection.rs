@@ -65,7 +65,9 @@ pub(super) fn of_member(
         })?;
     }
     if let Some((counted, split)) = counted {
-        add_counted(&index, member, scope, &mut counts)?;
+        let on_hand = of_counted(&index, member, scope)?;
+        counts.uncollected += on_hand.uncollected;
+        counts.collected += on_hand.collected;
         // Such a box is collected once both parts are.
         let set_aside = split.min(counts.collected);
         counts.collected -= set_aside;
@@ -92,12 +94,9 @@ fn is_set_aside(book: &StockBook, member: MemberId, pack: &PackId) -> Result<boo
     Ok(is_quarantined && !is_only_blocked(book.rows(), member, pack)?)
 }
 
-fn add_counted(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    scope: &Scope,
-    counts: &mut Collection,
-) -> Result<(), Problem> {
+/// Counts the packs without serials that a member has on hand.
+pub(super) fn of_counted(index: &LedgerIndex<'_>, member: MemberId, scope: &Scope) -> Result<Collection, Problem> {
+    let mut counts = Collection::default();
     for (product, lot) in scope.lots() {
         let batch = Batch::find(index, product, lot)?;
         for site in batch.sites(index.view(), member)? {
@@ -110,5 +109,5 @@ fn add_counted(
             counts.collected += stock.packs() - on_shelf;
         }
     }
-    Ok(())
+    Ok(counts)
 }

@@ -180,8 +180,12 @@ fn count_without_serials(
     }
     let split = split_boxes::merge(&index, (member, scope), packs, &mut totals)?;
     let [returned, destroyed, other, dispensed] = totals.removed;
+    let in_stock = u64::try_from(totals.on_hand).unwrap_or(0);
+    let on_hand =
+        if in_stock > 0 { collection::of_counted(&index, member, scope)?.uncollected.min(in_stock) } else { 0 };
     let mut counts = RecallCounts {
-        on_hand: u64::try_from(totals.on_hand).unwrap_or(0),
+        on_hand,
+        quarantined: in_stock - on_hand,
         in_transit: shipments::between_parties(node, member, &scope.batches)?,
         returned,
         destroyed,

@@ -1,5 +1,5 @@
 //! Counts a box once although a member has it in two parts: the pack with its serial, and the units that a patient has
-//! brought back from it, which are counted stock.
+//! brought back from it or that a stocktake has found in it, which are counted stock.
 //!
 //! The box counts as the part that is still in stock, so nothing that must be collected drops out of the figures. A supplier
 //! cannot tell from which box a customer's loose units are, so it counts them as a pack of their own.
@@ -8,7 +8,7 @@ use super::{journeys::Journeys, scope::Scope};
 use crate::{
     domain::{
         pack_history::{HistoryReader, has_loose_returns},
-        stock::counted::service::totals::PackTotals,
+        stock::counted::service::{surplus, totals::PackTotals},
     },
     workflows::recalls::types::progress::RecallCounts,
 };
@@ -61,14 +61,15 @@ fn origins(index: &LedgerIndex<'_>, member: MemberId, scope: &Scope) -> Result<O
                 return Ok(());
             }
             let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else { return Ok(()) };
-            if !has_loose_returns(index.view(), &pack)? {
+            let surplus = surplus::of_pack(index.view(), &(member, pack.clone()))?;
+            if surplus == 0 && !has_loose_returns(index.view(), &pack)? {
                 return Ok(());
             }
             let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
             let is_held = standing.holder == member;
             let history = histories.read(&pack)?;
             let own = history.dispensings.iter().filter(|it| it.head.member == member);
-            let room = own.map(|it| u64::from(it.returned)).sum::<u64>().min(history.taken.into());
+            let room = own.map(|it| u64::from(it.returned)).sum::<u64>().min(history.taken.into()) + surplus;
             if room > 0 {
                 found.room += room;
                 *(if is_held { found.packs.column(standing, &journey) } else { &mut found.packs.returned }) += 1;

@@ -8,7 +8,6 @@ use super::{
 };
 use crate::{
     domain::{
-        restrictions::stock_holds,
         scanned,
         stock::{
             counted::{
@@ -148,8 +147,7 @@ fn is_counted_stock(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) ->
     if EffectiveState::of(index, pack)?.is_none_or(|state| state.standing != StockStatus::Dispensed) {
         return Ok(false);
     }
-    Ok(returned_boxes::available(index, member, pack, None)?.is_some()
-        || stock_holds::on_returned_box(index, member, pack)?.is_some())
+    Ok(returned_boxes::has_units(index, member, pack)?)
 }
 
 /// Lists the packs in an unopened case or pallet, without those that were reported stolen from it.

@@ -12,6 +12,7 @@ mod booking;
 pub(crate) mod box_contents;
 pub(crate) mod corrections;
 pub(crate) mod delivery_note;
+pub mod destroyed_boxes;
 pub mod dispensing;
 pub mod disputed_batches;
 mod held_units;

@@ -6,7 +6,7 @@
 use super::{batch::Batch, dispensing::Dispensing};
 use crate::domain::{
     medicines::{service::own, types::quantity::PackContents},
-    restrictions::stock_holds::StoredHold,
+    restrictions::stock_holds::{self, StoredHold},
 };
 use medproof_basics::{
     db::{Readable, Table, Transaction},
@@ -58,6 +58,11 @@ pub(crate) fn available(
     units = units.saturating_sub(dispensed(index.view(), &key, contents, request)?);
     let is_empty = matches!(index.leaf(&index.paths().pack(pack))?, Some(Leaf::Pack(leaf)) if leaf.state == State::Dispensed.into());
     Ok(Batch::find(index, &product, &lot).ok().filter(|_| is_empty && units > 0).map(|batch| (batch, units)))
+}
+
+/// Returns true if a box has counted units in it, on hold or released.
+pub(crate) fn has_units(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
+    Ok(available(index, member, pack, None)?.is_some() || stock_holds::on_returned_box(index, member, pack)?.is_some())
 }
 
 /// Sums the counted units that were dispensed under a box's code, apart from those of `request`.

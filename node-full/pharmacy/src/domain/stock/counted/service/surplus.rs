@@ -17,7 +17,7 @@ use crate::domain::{
 };
 use medproof_basics::{
     db::{Readable, Table},
-    struct_codec,
+    error, struct_codec,
 };
 use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
@@ -70,6 +70,11 @@ impl JournalWriter<'_> {
         returned_boxes::add(self.tx, &key, (&batch.product, batch.lot.clone()), signed(units))?;
         self.hold_found(&batch.product)
     }
+}
+
+/// Returns the surplus that the newest count has found in a pack, and that nothing has explained.
+pub(crate) fn of_pack(rows: &impl Readable, key: &(MemberId, PackId)) -> error::Result<u64> {
+    Ok(SURPLUSES.get(rows, key)?.map_or(0, |it| (it.units - it.explained).max(0).unsigned_abs()))
 }
 
 /// Returns the units that may remain in a pack which the ledger has as emptied in parts, because its size was too small.

@@ -2,7 +2,7 @@
 
 use super::{
     batch::{Batch, signed},
-    location,
+    journal, location,
     returned_boxes::{self, RELEASED},
     writer::{self, Booking, JournalWriter},
 };
@@ -66,7 +66,7 @@ pub(crate) fn follow(node: &Node, member: MemberId) -> Result<(), Problem> {
         let (key, surplus) = row?;
         let Some(booked) = book.pack(&key.1)? else { continue };
         let state = BoxState::read(node, &book, &key, &booked)?;
-        if state != surplus.state {
+        if state.differs_from(surplus.state) {
             book_change(node, &book, &key, (state, booked.left_by))?;
         } else if !booked.is_on_hand()
             && history::block_time(&book.index(), LeafIndex(booked.changed))?.0 + MAX_ABSENCE_MS < node.clock().now().0
@@ -78,7 +78,7 @@ pub(crate) fn follow(node: &Node, member: MemberId) -> Result<(), Problem> {
 }
 
 /// Returns the location of a pack's surplus, if it has one.
-pub(super) fn site_of(rows: &impl Readable, key: &PackKey) -> error::Result<Option<SiteId>> {
+pub(crate) fn site_of(rows: &impl Readable, key: &PackKey) -> error::Result<Option<SiteId>> {
     Ok(BOXES.get(rows, key)?.map(|it| SiteId(it.state.site)))
 }
 
@@ -94,10 +94,15 @@ fn book_change(
     let request = history::body_at(&index, last)?.idempotency;
     let staff = RequestActor::find(book.rows(), *member, &request)?.map(|it| it.subject).unwrap_or_default();
     let booking = Booking { member: *member, staff: &staff, request: Digest::ZERO };
-    let removal = if left_by == Some(Flow::WrittenOff) { EntryKind::WriteOff } else { EntryKind::Adjustment };
+    let removal = match left_by {
+        Some(Flow::WrittenOff) => EntryKind::WriteOff,
+        Some(Flow::Returned) => EntryKind::SupplierReturn,
+        _ => EntryKind::Adjustment,
+    };
     let commit = || {
         writer::commit(node, booking, EntryKind::Adjustment, |journal| {
-            let found = BOXES.get(journal.tx, key)?.filter(|it| it.position <= book.position() && it.state != state);
+            let found =
+                BOXES.get(journal.tx, key)?.filter(|it| it.position <= book.position() && state.differs_from(it.state));
             let Some(surplus) = found else { return Ok(()) };
             let surplus = journal.follow_box(key, surplus, (state, removal))?;
             Ok(BOXES.insert(journal.tx, key, &BoxSurplus { position: book.position(), ..surplus })?)
@@ -107,6 +112,10 @@ fn book_change(
 }
 
 impl BoxState {
+    fn differs_from(self, other: Self) -> bool {
+        self != other && !(self.is_gone && other.is_gone)
+    }
+
     fn read(node: &Node, book: &StockBook, (member, pack): &PackKey, booked: &BookedPack) -> error::Result<Self> {
         // A temperature log and a recall reach counted stock by themselves.
         let holds = EffectiveState::of(&book.index(), pack)?.map_or(0, |it| it.holds & !HoldFlags::EXCURSION);
@@ -126,7 +135,7 @@ impl JournalWriter<'_> {
         if let Some(earlier) = BOXES.get(self.tx, key)? {
             let (batch, _) = self.released(key)?;
             self.end_hold(&batch, &earlier)?;
-            if earlier.state.site != site.0 {
+            if earlier.state.site != site.0 && !earlier.state.is_gone {
                 let gone = BoxState { is_gone: true, is_held: false, ..earlier.state };
                 self.follow_box(key, earlier, (gone, EntryKind::Adjustment))?;
             }
@@ -152,24 +161,28 @@ impl JournalWriter<'_> {
             other_site: other.map(|site| site.0),
             ..EntryDetails::default()
         };
-        match (surplus.state.is_gone, state.is_gone) {
-            _ if units == 0 => {}
-            (false, false) if from != to => {
-                self.append(EntryKind::Move, &batch, from, -signed(units), details(Some(to)))?;
-                self.append(EntryKind::Move, &batch, to, signed(units), details(Some(from)))?;
+        if units > 0 && surplus.state.is_gone != state.is_gone {
+            let change = if state.is_gone { -signed(units) } else { signed(units) };
+            if state.is_gone {
+                self.append(removal, &batch, from, change, details(None))?;
+            } else {
+                let removed = journal::entry(self.tx, key.0, surplus.entry)?;
+                let original = (removed.number, removed.time_ms);
+                self.correct_quantity(removed.kind, (&batch, from), original, (change, false), details(None))?;
             }
-            (was_gone, is_gone) if was_gone != is_gone => {
-                let (site, change) = if is_gone { (from, -signed(units)) } else { (to, signed(units)) };
-                self.append(removal, &batch, site, change, details(None))?;
-                returned_boxes::add(self.tx, key, (&batch.product, batch.lot.clone()), change)?;
-            }
-            _ => {}
+            returned_boxes::add(self.tx, key, (&batch.product, batch.lot.clone()), change)?;
+        }
+        let units = if state.is_gone { units } else { units.min(self.stock(&batch, from)?.free()) };
+        if units > 0 && !state.is_gone && from != to {
+            self.append(EntryKind::Move, &batch, from, -signed(units), details(Some(to)))?;
+            self.append(EntryKind::Move, &batch, to, signed(units), details(Some(from)))?;
         }
         let hold = StoredHold { note: serial, ..self.new_hold(HoldReason::Inspection)? };
         let id = (state.is_held && units > 0).then(|| hold.id.clone());
         if id.is_some() {
             self.hold(&batch, to, units, hold)?;
         }
+        let state = if state.is_gone { BoxState { site: from.0, ..state } } else { state };
         Ok(BoxSurplus { units, state, entry: self.last_number(), hold: id, ..surplus })
     }
 

@@ -48,6 +48,8 @@ impl PackTotals {
                 _ if entry.sale().is_some() => continue,
                 EntryKind::SupplierReturn => &mut returned,
                 EntryKind::WriteOff => &mut written_off,
+                // A surplus in a pack with a serial shows that less was dispensed from it.
+                EntryKind::Adjustment if entry.details.serial.is_some() => &mut dispensed,
                 EntryKind::Adjustment => &mut lost,
                 EntryKind::Dispense | EntryKind::Undo | EntryKind::PatientReturn => &mut dispensed,
             };
