@@ -83,10 +83,22 @@ impl Shelves<'_> {
             let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
             staff.post(&path, json!({ "reason": "Sealed" })).await;
         }
-        let by_count = json!({ "reason": "Opened", "lines": [{ "code": code, "quantity": 1 }] });
-        let (path, body) =
-            [("/v1/stock/write-off", by_count), ("/v1/packs/destroy", json!([code]))][way as usize % 2].clone();
-        staff.post(path, body).await;
+        let lines = json!([{ "code": code, "quantity": 1 }]);
+        if way > 1 && tablets.is_multiple_of(2) {
+            staff.post("/v1/stock/move", json!({ "to": LOCATIONS[1], "lines": lines })).await;
+        }
+        let mut steps = [
+            ("/v1/stock/write-off", json!({ "reason": "Opened", "lines": lines })),
+            ("/v1/packs/destroy", json!([code])),
+        ];
+        steps.rotate_left(way as usize % 2);
+        let [(path, body), again] = steps;
+        staff.post(path, body.clone()).await;
+        // The box has gone, so its code takes no other units.
+        staff.refusal(DISPENSE, json!({ "patient": staff.patient().await, "code": code })).await;
+        for (path, body) in [(path, body), again] {
+            staff.send(path, &body).await;
+        }
         self.counted[0] -= 10;
     }
 

@@ -71,7 +71,7 @@ fn book(handout: &Handout<'_>, pack: &PackId) -> Result<Option<DispensingRecord>
     }
     // Like any pack with a serial, the box leaves from where it is.
     let chosen = counted::chosen_site(node, member, request.location.as_deref(), handout.site)?;
-    let chosen = chosen.or(surplus_boxes::site_of(&view, &(member, pack.clone()))?);
+    let chosen = chosen.or(surplus_boxes::known_site(&view, &(member, pack.clone()), &batch)?);
     let site = match (chosen, batch.sites(&view, member)?.as_slice()) {
         (Some(site), _) | (None, &[site]) => site,
         (None, sites) if sites.is_empty() || sites.contains(&handout.site) => handout.site,

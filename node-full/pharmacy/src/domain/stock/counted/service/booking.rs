@@ -5,7 +5,7 @@
 use super::{
     batch::{Amount, Batch, LineStock},
     delivery_note::NotedBatch,
-    location,
+    location, returned_boxes,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -175,6 +175,9 @@ pub(crate) fn append_move(
         let departure = journal.append_as_of(late, EntryKind::Move, (batch, line.site), -units, other(to))?;
         let arrival = journal.append_as_of(late, EntryKind::Move, (batch, to), units, other(line.site))?;
         [departure, arrival].into_iter().try_for_each(|number| journal.note_returned(&holds, number))?;
+        if let Some(pack) = &line.scanned_box {
+            returned_boxes::note_move(journal.tx, &(journal.booking.member, pack.clone()), to)?;
+        }
         journal.carry_recount(batch, [line.site, to])?;
         journal.carry_holds(batch, to, holds)?;
         journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
@@ -344,6 +347,10 @@ fn remove(
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
         let holds = holds.transpose()?.unwrap_or_default();
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
+        if let Some(pack) = line.scanned_box.as_ref().filter(|_| holds.iter().all(|(it, _)| it.returned_box.is_none()))
+        {
+            returned_boxes::remove(journal.tx, &(journal.booking.member, pack.clone()), units.unsigned_abs())?;
+        }
         if kind == EntryKind::SupplierReturn && (is_all_faulty || faulty(&holds) > 0) {
             HELD_RETURNS.insert(journal.tx, &(journal.booking.member, number), &())?;
         }

@@ -112,7 +112,7 @@ impl JournalWriter<'_> {
         let contents = own::batch_contents(self.tx, &self.index, &batch.key(key.0))?;
         let left = released.saturating_sub(returned_boxes::dispensed(self.tx, &key, contents, None)?);
         let sites = batch.sites(self.tx, key.0)?;
-        let known = surplus_boxes::site_of(self.tx, &key)?;
+        let known = surplus_boxes::known_site(self.tx, &key, &batch)?;
         let site = known.or_else(|| sites.iter().copied().min_by_key(|site| *site != store));
         let Some(site) = site.filter(|_| left > 0) else { return Ok(()) };
         let units = left.min(self.stock(&batch, site)?.free());
@@ -122,7 +122,7 @@ impl JournalWriter<'_> {
         if units > 0 {
             self.append_destroyed((&batch, site), pack, units)?;
         }
-        Ok(returned_boxes::add(self.tx, &key, (&product, lot), -signed(left))?)
+        Ok(returned_boxes::remove(self.tx, &key, left)?)
     }
 
     fn append_destroyed(

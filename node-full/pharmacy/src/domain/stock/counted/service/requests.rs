@@ -5,7 +5,7 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, return_orders, returned_boxes, scan,
+    location, return_orders, returned_boxes, scan, surplus_boxes,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
@@ -20,6 +20,7 @@ use crate::domain::{
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
+use medproof_rules::body::SiteId;
 
 /// Books a move.
 pub fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest<RequestLine>) -> Booked {
@@ -131,35 +132,48 @@ pub(crate) fn resolve_leaving(
     let index = LedgerIndex::new(&view);
     let (mut boxes, mut named) = (Vec::new(), Vec::new());
     for line in lines.iter().take(MAX_LINES + 1) {
-        let (pack, found) = returned_box_line(&index, origin.member, line)?.unzip();
-        boxes.push(pack);
+        let (returned, found) = returned_box_line(&index, origin.member, line)?.unzip();
+        boxes.push(returned);
         named.push(found.unwrap_or_else(|| line.clone()));
     }
     let resolved = resolve(node, origin, place, &named)?.into_iter().zip(boxes);
-    Ok(resolved.map(|(line, pack)| BookedLine { scanned_box: pack.or(line.scanned_box), ..line }).collect())
+    let of_box = |(line, returned): (BookedLine, Option<ReturnedBox>)| match returned {
+        Some((pack, site)) => {
+            BookedLine { scanned_box: Some(pack), site: site.filter(|_| place.is_none()).unwrap_or(line.site), ..line }
+        }
+        None => line,
+    };
+    Ok(resolved.map(of_box).collect())
 }
+
+/// A box with counted units, and its location if that is known.
+type ReturnedBox = (PackId, Option<SiteId>);
 
 /// Names the units of a returned box by their batch and hold. One pack means all of them.
 fn returned_box_line(
     index: &LedgerIndex<'_>,
     member: MemberId,
     line: &RequestLine,
-) -> Result<Option<(PackId, RequestLine)>, Problem> {
+) -> Result<Option<(ReturnedBox, RequestLine)>, Problem> {
     let scan = line.code.as_deref().filter(|_| line.product.is_none()).map(|code| scanned::subject(index, code));
     let Some(Ok(ItemReference::Pack(pack))) = scan else { return Ok(None) };
     let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
     let held = stock_holds::on_returned_box(index, member, &pack)?
         .filter(|it| line.hold.as_ref().is_none_or(|id| *id == it.id));
-    let (batch, units, hold) = match held {
+    let (batch, units, hold, site) = match held {
         Some(StoredHold { id, lot: Some(lot), part: Some(part), .. }) => {
             let Some(batch) = scan::in_stock(index, member, &pack.product, Some(&names::lot(&lot)?))?.pop() else {
                 return Ok(None);
             };
             let units = part.units(own::batch_contents(index.view(), index, &batch.key(member))?.size());
-            (batch, units, Some(id))
+            (batch, units, Some(id), Some(SiteId(part.site)))
         }
         _ => match returned_boxes::available(index, member, &pack, None)? {
-            Some((batch, units)) => (batch, units, line.hold.clone()),
+            Some((batch, units)) => {
+                let site = surplus_boxes::known_site(index.view(), &(member, pack.clone()), &batch)?;
+                let on_box = stock_holds::on_box(index, member, &pack)?.map(|it| it.id);
+                (batch, units, line.hold.clone().or(on_box), site)
+            }
             None => return Ok(None),
         },
     };
@@ -173,7 +187,7 @@ fn returned_box_line(
         loose_units: rest.or(line.loose_units),
         hold,
     };
-    Ok(Some((pack, named)))
+    Ok(Some(((pack, site), named)))
 }
 
 /// Finds the batch of each line.

@@ -18,6 +18,7 @@ use medproof_core::{
     leaf::{Leaf, State},
 };
 use medproof_ledger::index::LedgerIndex;
+use medproof_rules::body::SiteId;
 
 /// Notes the units of a hold that is being released, if they came back in a box.
 pub(super) fn release(
@@ -31,7 +32,19 @@ pub(super) fn release(
         return Ok(());
     };
     let units = part.units(own::batch_contents(tx, index, &(member, product.clone(), lot.clone()))?.size());
+    MOVED.remove(tx, &(member, pack.clone()))?;
     add(tx, &(member, pack), (product, lot), units.cast_signed())
+}
+
+/// Notes that a box's released units have been written off or sent away, so that its code names no others.
+pub(super) fn remove(tx: &Transaction<'_>, key: &(MemberId, PackId), units: u64) -> Result {
+    let Some((product, lot, released)) = RELEASED.get(tx, key)? else { return Ok(()) };
+    RELEASED.insert(tx, key, &(product, lot, released.saturating_sub(units)))
+}
+
+/// Notes the location to which a released box has been moved by its code.
+pub(super) fn note_move(tx: &Transaction<'_>, key: &(MemberId, PackId), site: SiteId) -> Result {
+    if RELEASED.contains(tx, key)? { MOVED.insert(tx, key, &site) } else { Ok(()) }
 }
 
 /// Changes the number of counted units that are in a box.
@@ -120,6 +133,7 @@ pub(crate) fn scanned_box(rows: &impl Readable, member: MemberId, dispensing: &D
 
 /// The counted batch of each box, and all units that have been released in it.
 pub(super) const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
+pub(super) const MOVED: Table<(MemberId, PackId), SiteId> = Table::new("returned-box-site");
 const DISPENSINGS: Table<(MemberId, PackId, Digest), ()> = Table::new("returned-box-dispensing");
 const BOXES: Table<(MemberId, Digest), PackId> = Table::new("returned-box-request");
 const SCANNED: Table<(MemberId, Digest), PackId> = Table::new("scanned-box-request");

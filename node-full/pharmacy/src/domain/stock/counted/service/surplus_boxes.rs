@@ -78,8 +78,14 @@ pub(crate) fn follow(node: &Node, member: MemberId) -> Result<(), Problem> {
 }
 
 /// Returns the location of a pack's surplus, if it has one.
-pub(crate) fn site_of(rows: &impl Readable, key: &PackKey) -> error::Result<Option<SiteId>> {
+pub(super) fn site_of(rows: &impl Readable, key: &PackKey) -> error::Result<Option<SiteId>> {
     Ok(BOXES.get(rows, key)?.map(|it| SiteId(it.state.site)))
+}
+
+/// Returns the last known location of a box's counted units, if that still has their batch.
+pub(crate) fn known_site(rows: &impl Readable, key: &PackKey, batch: &Batch) -> error::Result<Option<SiteId>> {
+    let sites = batch.sites(rows, key.0)?;
+    Ok(returned_boxes::MOVED.get(rows, key)?.or(site_of(rows, key)?).filter(|site| sites.contains(site)))
 }
 
 /// Books a change in the name of the people who made the pack's last event.
