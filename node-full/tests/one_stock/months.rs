@@ -1,12 +1,13 @@
 //! G7: earlier months stay as they were, and corrected mistakes leave the same totals as clean work.
 
 use super::{
-    HOSPITAL, Staff, batch_code, gtin,
+    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin,
     late::as_of_now,
     patient_returns::take_back,
     prescriptions::{DISPENSE, packs, request, with},
     removals::removal,
     tablets, trace_code,
+    wholesale::stock_up,
 };
 use crate::{
     jobs::unlimited,
@@ -97,6 +98,25 @@ async fn a_closed_month_survives_late_costs_new_details_and_a_restart() {
     staff.post("/v1/stock/value/close", month).await;
     let node = node.restarted().await;
     assert_eq!(Staff::of(&node, HOSPITAL).get(&path).await, closed);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_reverses_only_the_revenue_that_its_closed_month_has() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 2, "price": "8" }]);
+    let order = json!({ "number": "PO-1", "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
+    buyer.post("/v1/purchase-orders", order).await;
+    seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!(codes[..2])).await;
+    let (month, path) = end_month(&node);
+    buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": codes[0] }] })).await;
+    seller.post("/v1/stock/value/close", month).await;
+    buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": codes[1] }] })).await;
+    assert_eq!(sums(&seller.get(&path).await), [0, 3_000, 500, 500, 0, 0, 2_000, 800]);
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!(codes[..2])).await;
+    seller.post("/v1/packs/receive", json!(codes[..2])).await;
+    assert_eq!(sums(&seller.get("/v1/stock/value").await), [2_000, 0, -500, -500, 0, 0, 3_000, -800]);
 }
 
 /// A mistake that waits for its correction.

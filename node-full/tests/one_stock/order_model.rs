@@ -4,7 +4,7 @@ use super::{
     HOSPITAL, OTHER_HOSPITAL, Staff, gtin,
     prescriptions::with,
     region,
-    wholesale::{SHIP, TAKE_BACK, goods, order_counted, sell, stock_up},
+    wholesale::{CASE, SHIP, TAKE_BACK, goods, order_counted, sell, stock_up},
 };
 use crate::rng::{SeededRng, env_or};
 use serde_json::json;
@@ -86,6 +86,46 @@ async fn reading_the_books_and_needless_scans_change_no_amount() {
                 seller.send(path, &body).await;
             }
             amounts.push([seller.amounts().await, buyer.amounts().await]);
+        }
+        assert_eq!(amounts[0], amounts[1], "round {round}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_that_only_the_receipt_names_gives_the_same_amounts() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for round in 0..3 {
+        let orders = [0; 5].map(|_| ["", "&order=8", "&order=9"][rng.below(3) as usize]);
+        let returns = [0; 10].map(|_| rng.below(5) as usize);
+        let mut amounts = [Vec::new(), Vec::new()];
+        for (is_forgotten, amounts) in [false, true].into_iter().zip(&mut amounts) {
+            let node = region().await;
+            let parties @ [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+            let items = [&stock_up(seller).await[..4], &[CASE.to_owned()]].concat();
+            for price in ["8", "9"] {
+                let lines = json!([{ "product": gtin(1), "quantity": 6, "price": price }]);
+                let order =
+                    json!({ "number": price, "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
+                buyer.post("/v1/purchase-orders", order).await;
+            }
+            let ship = format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}");
+            if is_forgotten {
+                seller.post(&ship, json!(items)).await;
+            }
+            for (item, order) in items.iter().zip(orders) {
+                if !is_forgotten {
+                    seller.post(&format!("{ship}{order}"), json!([item])).await;
+                }
+                buyer.post(&format!("/v1/packs/receive{}", order.replace('&', "?")), json!([item])).await;
+            }
+            let mut holders = [1; 5];
+            for at in returns {
+                amounts.push([seller.amounts().await, buyer.amounts().await]);
+                let [from, to] = [parties[holders[at]], parties[1 - holders[at]]];
+                from.post(&format!("/v1/packs/return?consignee={}", to.member), json!([items[at]])).await;
+                to.post("/v1/packs/receive", json!([items[at]])).await;
+                holders[at] = 1 - holders[at];
+            }
         }
         assert_eq!(amounts[0], amounts[1], "round {round}");
     }

@@ -33,6 +33,8 @@ pub(super) struct Books {
     pub(super) times: Range<UnixMillis>,
     /// The closing stock of each line that had stock or moved, by the medicine's main code.
     pub(super) medicines: BTreeMap<ProductCode, Vec<(StockKey, i64)>>,
+    /// The times of each closed month, with the size of the log at its close. Only revenue depends on them.
+    pub(super) closed_months: Vec<(Range<UnixMillis>, u64)>,
 }
 
 impl Books {
@@ -62,7 +64,8 @@ impl Books {
         let times = period.times(node);
         let links = PastLinks::before(&book.index(), member, times.end)?;
         let currency = settings::read(book.rows(), member)?.currency;
-        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines: BTreeMap::new() })
+        let (medicines, closed_months) = Default::default();
+        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines, closed_months })
     }
 
     /// Returns the main code of a product's medicine.

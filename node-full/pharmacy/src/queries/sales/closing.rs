@@ -16,6 +16,9 @@ use serde::{Deserialize, Serialize};
 pub(super) struct ClosedMonth {
     pub(super) close: MonthClose,
     pub(super) currency: String,
+    /// The number of ledger events at the close.
+    #[serde(default)]
+    pub(super) log_size: u64,
 }
 
 /// A member and the first day of a month.
@@ -29,6 +32,11 @@ pub(super) fn find(rows: &impl Readable, member: MemberId, period: Period) -> Re
 /// Lists the first days of the closed months.
 pub(super) fn first_days(rows: &impl Readable, member: MemberId) -> Result<Vec<Day>> {
     MONTHS.under(rows, &member).keys().map(|key| Ok(key?.1)).collect()
+}
+
+/// Lists the closed months, each with the number of ledger events at its close.
+pub(super) fn log_sizes(rows: &impl Readable, member: MemberId) -> Result<Vec<(Period, u64)>> {
+    MONTHS.under(rows, &member).map(|row| row.map(|((_, day), it)| (Period::month_of(day), it.log_size))).collect()
 }
 
 /// Reads the rows of a closed month.

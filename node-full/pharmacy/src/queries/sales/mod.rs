@@ -17,5 +17,6 @@ mod removals;
 mod resales;
 mod resized;
 mod statement;
+mod terms;
 pub mod types;
 pub mod value;

@@ -6,7 +6,7 @@
 use super::{
     books::{Books, position},
     origin::OriginReader,
-    resales::Resales,
+    terms::{Terms, TermsReader},
 };
 use crate::domain::{
     money::{Money, UnitValue},
@@ -59,22 +59,23 @@ impl OriginReader<'_> {
             Position::Log(at) if flows.returned > 0 => {
                 let mut rest = std::mem::take(&mut flows.returned);
                 let mut found = Vec::new();
-                for (sold_at, units) in self.rejected_returns(LeafIndex(at))? {
+                for (terms, units) in self.other_terms(LeafIndex(at))? {
                     let units = signed(units).min(rest);
                     rest -= units;
-                    found.push(self.shipment([at, sold_at], -units)?);
+                    found.push(self.shipment(terms, -units)?);
                 }
-                found.extend((rest > 0).then(|| self.shipment([at, at], -rest)).transpose()?);
+                let own = Terms { left_at: at, sold_at: at, order: None };
+                found.extend((rest > 0).then(|| self.shipment(own, -rest)).transpose()?);
                 Ok(found)
             }
             Position::Log(at) if flows.returned < 0 || flows.received > 0 => {
                 let mut found = Vec::new();
-                for (positions, units) in self.earlier_shipments(LeafIndex(at))? {
+                for (terms, units) in self.earlier_shipments(LeafIndex(at))? {
                     let units = signed(units).min(flows.received - flows.returned);
                     let cancelled = units.min(-flows.returned);
                     flows.returned += cancelled;
                     flows.received -= units - cancelled;
-                    found.push(self.shipment(positions, units)?);
+                    found.push(self.shipment(terms, units)?);
                 }
                 Ok(found)
             }
@@ -97,24 +98,23 @@ impl OriginReader<'_> {
         RemovalKind::Sale(price.and_then(|it| Price::new(it, currency, None).unit_value(self.contents, currency)))
     }
 
-    /// Describes goods that left with the event `at`, on the terms of the event `sold_at`.
-    fn shipment(&self, [at, sold_at]: [u64; 2], units: i64) -> Result<Removal, Problem> {
+    fn shipment(&self, Terms { left_at, sold_at, order }: Terms, units: i64) -> Result<Removal, Problem> {
         let books = self.books;
         let act = history::act_at(&books.book.index(), LeafIndex(sold_at))?;
         let mut kind = if matches!(act, Act::ShipOutside(_)) { RemovalKind::OutsideSale } else { RemovalKind::Return };
         if let Act::Ship(fields) = act
-            && let Some(step) = fields.trade.filter(|_| fields.consignee != books.member)
+            && let Some(step) = order.or(fields.trade).filter(|_| fields.consignee != books.member)
             && books.orders.id_of(step)?.is_some()
         {
             let price =
                 orders::agreed_price(&books.orders, (fields.consignee, step), &self.row.key.product, &books.currency)?;
             kind = self.sale_at(price);
         }
-        Ok(Removal { left_at: Position::Log(at), units, kind })
+        Ok(Removal { left_at: Position::Log(left_at), units, kind })
     }
 
-    /// Counts the row's units that the event `at` brings back, by the events with which the member sent and sold them.
-    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<[u64; 2], u64>, Problem> {
+    /// Counts the row's units that the event `at` brings back, by the terms on which they left.
+    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<Terms, u64>, Problem> {
         let index = self.books.book.index();
         let act = history::act_at(&index, at)?;
         let mut returned = Vec::new();
@@ -133,29 +133,28 @@ impl OriginReader<'_> {
             };
             returned.extend(is_back.then_some(item));
         }
-        let mut resales = Resales::new(&index, self.books.member);
+        let mut terms = TermsReader::new(self.books, &index, &self.row.key.product);
         let mut origin = OriginCheck::new(&index, self.books.member, at);
         let mut counts = BTreeMap::new();
         for (pack, units) in self.packs_of_row(returned, at)? {
             if let Some(left_at) = origin.last_sending(&pack)? {
-                let sold_at = resales.original_sale(&pack, left_at)?.unwrap_or(left_at);
-                *counts.entry([left_at, sold_at]).or_default() += units;
+                *counts.entry(terms.read(&pack, left_at)?).or_default() += units;
             }
         }
         Ok(counts)
     }
 
-    /// Counts the row's units that the event `at` sends back to the customer who had returned them, by their shipment.
-    fn rejected_returns(&self, at: LeafIndex) -> Result<BTreeMap<u64, u64>, Problem> {
+    /// Counts the row's units whose terms may differ from those of the event `at`, with which they leave.
+    fn other_terms(&self, at: LeafIndex) -> Result<BTreeMap<Terms, u64>, Problem> {
         let index = self.books.book.index();
-        let mut resales = Resales::new(&index, self.books.member);
-        let act = history::act_at(&index, at)?;
-        let items = if matches!(act, Act::Return(_)) { items::affected_by(&act) } else { Vec::new() };
+        let mut terms = TermsReader::new(self.books, &index, &self.row.key.product);
+        let items = match history::act_at(&index, at)? {
+            act @ Act::Return(_) => items::affected_by(&act),
+            _ => terms.received_on_order(at.0)?.keys().cloned().map(CanonicalItem::Pack).collect(),
+        };
         let mut counts = BTreeMap::new();
         for (pack, units) in self.packs_of_row(items, at)? {
-            if let Some(sold_at) = resales.original_sale(&pack, at.0)? {
-                *counts.entry(sold_at).or_default() += units;
-            }
+            *counts.entry(terms.read(&pack, at.0)?).or_default() += units;
         }
         Ok(counts)
     }

@@ -36,6 +36,8 @@ struct Report<'a> {
     links: PastLinks,
     /// The main code of the only medicine to show.
     only: Option<ProductCode>,
+    /// The closed months, each with the size of the log at its close.
+    closed_months: Vec<(Period, u64)>,
 }
 
 /// Builds the report of `member`.
@@ -80,10 +82,12 @@ pub fn close(node: &Node, caller: &Caller, new: &NewMonthClose) -> Result<MonthC
     if period.to >= node.today() {
         return Err(invalid::value("month", month, "invalid.month-open"));
     }
-    let report = Report::new(node, caller.member, period, None)?;
+    let mut report = Report::new(node, caller.member, period, None)?;
+    let log_size = node.view().log_size().0;
+    report.closed_months.push((period, log_size));
     let statement = report.read()?;
     let close = MonthClose { time_ms: node.clock().now().0, staff: caller.subject.clone() };
-    let month = ClosedMonth { close, currency: report.currency };
+    let month = ClosedMonth { close, currency: report.currency, log_size };
     Ok(node.db().write(caller.member, |tx| closing::save(tx, (caller.member, first), month, statement))?)
 }
 
@@ -115,7 +119,7 @@ impl<'a> Report<'a> {
         let only = only.map(main_code).transpose()?;
         let closed_in = closing::find(&view, member, period)?.map(|month| month.currency);
         let currency = closed_in.unwrap_or(settings::read(&view, member)?.currency);
-        Ok(Self { node, member, period, currency, links, only })
+        Ok(Self { node, member, period, currency, links, only, closed_months: closing::log_sizes(&view, member)? })
     }
 
     fn read(&self) -> Result<Statement, Problem> {
@@ -161,6 +165,7 @@ impl<'a> Report<'a> {
         } else {
             let mut books = Books::open(self.node, self.member, period, None)?;
             books.medicines.retain(|product, _| self.shows(product));
+            books.closed_months = self.closed_months.iter().map(|(it, size)| (it.times(self.node), *size)).collect();
             Statement::compute(&books)?
         };
         Ok(statement.regrouped(&self.links))

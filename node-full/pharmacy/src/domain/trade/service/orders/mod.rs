@@ -26,6 +26,7 @@ pub mod statement;
 mod store;
 pub mod summary;
 mod tally;
+pub(crate) mod unordered;
 mod unreturned;
 pub mod view;
 
