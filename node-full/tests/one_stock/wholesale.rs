@@ -65,6 +65,22 @@ async fn one_delivery_for_several_orders_has_the_cost_of_each() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_late_cost_fills_in_only_the_packs_without_an_order() {
+    for together in [1, 3] {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        sell(&node, "8", json!(codes[..2])).await;
+        seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([codes[2]])).await;
+        for delivery in codes[..3].chunks(together) {
+            buyer.receive(delivery.iter().map(|code| json!({ "code": code })).collect()).await;
+        }
+        buyer.set("/v1/stock/costs", json!({ "product": gtin(1), "price": "50" })).await;
+        assert_eq!(buyer.amounts().await, "0 66 0 0 66 0");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn recalled_goods_are_received_only_as_a_return_and_stay_blocked() {
     for is_ordered in [false, true] {
         let node = region().await;

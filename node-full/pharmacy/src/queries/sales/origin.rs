@@ -136,13 +136,14 @@ impl OriginReader<'_> {
         let trade = if let Act::Receive(receive) = &body.act { receive.trade } else { None };
         let lot = if let Act::PackRecord(record) = &body.act { &record.lot } else { &self.row.key.lot };
         let purchase = self.purchase(Position::Log(at.0), lot, receipt, trade)?;
-        if purchase.cost.is_none() && matches!(body.act, Act::Receive(_)) {
-            return Ok(Some(Purchase { cost: self.shipped_cost(&body.act, at, receipt)?, ..purchase }));
+        if matches!(body.act, Act::Receive(_)) && self.stated_cost(lot, receipt, trade)?.is_none() {
+            let cost = self.shipped_cost(&body.act, at, receipt)?.or(purchase.cost);
+            return Ok(Some(Purchase { cost, ..purchase }));
         }
         Ok(Some(purchase))
     }
 
-    /// Returns the average price of the orders under which the row's packs were shipped, if each has one.
+    /// Returns the average cost of the row's packs, each at the price of its shipment's order or else at a late cost.
     fn shipped_cost(&self, act: &Act, at: LeafIndex, receipt: Option<Digest>) -> Result<Option<UnitValue>, Problem> {
         let index = self.books.book.index();
         let [mut of_batch, mut of_others] = [BTreeMap::<_, i64>::new(), BTreeMap::new()];
@@ -181,6 +182,14 @@ impl OriginReader<'_> {
         id: Option<Digest>,
         trade: Option<TradeId>,
     ) -> Result<Purchase, Problem> {
+        let receipt = id.map(|id| (id, self.row.key.product.clone(), lot.clone()));
+        let late = self.costs.of_batch(&lot.as_str().to_ascii_uppercase(), Some(at), receipt.as_ref());
+        let late = late.and_then(|price| price.unit_value(self.contents, &self.books.currency));
+        Ok(Purchase { receipt, cost: self.stated_cost(lot, id, trade)?.or(late) })
+    }
+
+    /// Returns the cost that the receipt `id` or its order gives a batch.
+    fn stated_cost(&self, lot: &Lot, id: Option<Digest>, trade: Option<TradeId>) -> Result<Option<UnitValue>, Problem> {
         let Books { book, member, currency, orders, .. } = self.books;
         let product = &self.row.key.product;
         let mut price = id.map_or(Ok(None), |id| RECEIPT_COSTS.get(book.rows(), &(*member, id, product.clone())))?;
@@ -188,10 +197,8 @@ impl OriginReader<'_> {
             price = orders::agreed_price(orders, (*member, step), product, currency)?
                 .map(|it| Price::new(it, currency, None));
         }
-        let receipt = id.map(|id| (id, product.clone(), lot.clone()));
-        let late = self.costs.of_batch(&lot.as_str().to_ascii_uppercase(), Some(at), receipt.as_ref());
-        let own = receipt.clone().map_or(Ok(None), |it| BATCH_COSTS.get(book.rows(), &(*member, it)))?;
-        let cost = own.iter().chain(&price).chain(late).find_map(|price| price.unit_value(self.contents, currency));
-        Ok(Purchase { receipt, cost })
+        let own =
+            id.map_or(Ok(None), |id| BATCH_COSTS.get(book.rows(), &(*member, (id, product.clone(), lot.clone()))))?;
+        Ok(own.iter().chain(&price).find_map(|price| price.unit_value(self.contents, currency)))
     }
 }

@@ -8,7 +8,7 @@ use medproof_core::{
 use medproof_ledger::items::{CanonicalItem, affected_by};
 use medproof_platform::{api::problem::Problem, history};
 use medproof_rules::body::{Act, TradeId};
-use std::collections::HashMap;
+use std::collections::{HashMap, hash_map::Entry};
 
 /// Returns the packs of `product` in the shipment `at` that were received on an order to their sender, each with that
 /// order. Only receipts before the log index `end` count. The result is empty if the shipment has an order of its own.
@@ -36,10 +36,10 @@ pub(crate) fn received_on_order(
         }
         let Some(next) = reader.next_movement(&item, at)?.filter(|it| it.position.0 < end) else { continue };
         let Act::Receive(receive) = &next.body.act else { continue };
-        if !sales.contains_key(&next.position) {
+        if let Entry::Vacant(new) = sales.entry(next.position) {
             let head = receive.trade.map_or(Ok(None), |step| orders.of_step(step))?;
             let sale = head.filter(|head| head.buyer == next.member && head.seller == Some(shipment.member));
-            sales.insert(next.position, sale.map(|head| head.id));
+            new.insert(sale.map(|head| head.id));
         }
         if let Some(Some(order)) = sales.get(&next.position) {
             let packs = history::packs_at(index, vec![item], at)?.into_iter();
