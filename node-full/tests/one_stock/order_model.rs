@@ -125,6 +125,11 @@ async fn an_order_that_only_the_receipt_names_gives_the_same_amounts() {
                 from.post(&format!("/v1/packs/return?consignee={}", to.member), json!([items[at]])).await;
                 to.post("/v1/packs/receive", json!([items[at]])).await;
                 holders[at] = 1 - holders[at];
+                let [own, back] = [seller.progress(&gtin(1), "A1").await, buyer.progress(&gtin(1), "A1").await];
+                assert_eq!(
+                    [&own["packs"]["returned"], &back["packs"]["returned"]],
+                    [&json!(0), &own["packs"]["on_hand"]]
+                );
             }
         }
         assert_eq!(amounts[0], amounts[1], "round {round}");

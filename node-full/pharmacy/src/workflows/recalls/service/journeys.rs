@@ -5,7 +5,7 @@ use medproof_basics::error::Result;
 use medproof_core::{custody::CustodyStep, event::EventKind, identity::MemberId, log::LeafIndex, state::Path};
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::history;
-use medproof_rules::body::number;
+use medproof_rules::body::{Act, number};
 use std::{
     collections::{BTreeSet, HashMap},
     ops::Range,
@@ -14,7 +14,7 @@ use std::{
 
 /// The returns of one pack.
 pub(super) struct Journey {
-    /// The members that returned it and did not cancel that.
+    /// The members that returned it, unless they cancelled that or the supplier sent it back.
     pub(super) returned_by: BTreeSet<MemberId>,
     /// The sender of its last event, if that is a return to a supplier that is not a member.
     pub(super) returned_outside_by: Option<MemberId>,
@@ -25,15 +25,16 @@ pub(super) struct Journey {
     pub(super) is_lost: bool,
 }
 
-/// A reader of journeys. It caches the custody steps of units, which many packs share.
+/// A reader of journeys. It caches the custody steps of units and the consignees of returns, which many packs share.
 pub(crate) struct Journeys<'a> {
     index: &'a LedgerIndex<'a>,
     units: HashMap<Path, Rc<Vec<(LeafIndex, CustodyStep)>>>,
+    consignees: HashMap<LeafIndex, Option<MemberId>>,
 }
 
 impl<'a> Journeys<'a> {
     pub(crate) fn new(index: &'a LedgerIndex<'a>) -> Self {
-        Self { index, units: HashMap::new() }
+        Self { index, units: HashMap::new(), consignees: HashMap::new() }
     }
 
     /// Returns the events of the item at `path`, and of its units while it was inside them, oldest first.
@@ -52,11 +53,15 @@ impl<'a> Journeys<'a> {
         let returned_outside_by = last_return.map(|(at, kind)| self.index.sender(*kind, *at)).transpose()?;
         let is_lost = events.iter().any(|(_, kind)| *kind == number::LOST);
         events.retain(|(_, kind)| history::is_sending(*kind) || *kind == number::SHIP_CANCEL);
-        let mut returned_by = BTreeSet::new();
+        let mut senders = Vec::new();
         for (at, (position, kind)) in events.iter().enumerate() {
             let is_cancelled = events.get(at + 1).is_some_and(|(_, next)| *next == number::SHIP_CANCEL);
             if matches!(*kind, number::RETURN | number::RETURN_OUTSIDE) && !is_cancelled {
-                returned_by.insert(self.index.sender(*kind, *position)?);
+                if !senders.is_empty() && self.consignee(*position)? == senders.last().copied() {
+                    senders.pop();
+                } else {
+                    senders.push(self.index.sender(*kind, *position)?);
+                }
             }
         }
         let outside = match events.last() {
@@ -66,7 +71,17 @@ impl<'a> Journeys<'a> {
         };
         let left_network =
             outside.map(|(at, kind)| self.index.sender(*kind, *at).map(|sender| (sender, *at))).transpose()?;
-        Ok(Journey { returned_by, returned_outside_by, left_network, is_lost })
+        Ok(Journey { returned_by: senders.into_iter().collect(), returned_outside_by, left_network, is_lost })
+    }
+
+    /// Returns the member to which the event `at` returns goods.
+    fn consignee(&mut self, at: LeafIndex) -> Result<Option<MemberId>> {
+        if let Some(known) = self.consignees.get(&at) {
+            return Ok(*known);
+        }
+        let found = if let Act::Return(it) = history::act_at(self.index, at)? { Some(it.consignee) } else { None };
+        self.consignees.insert(at, found);
+        Ok(found)
     }
 
     /// Collects the events of an item within `period`, and those of each unit while the item was inside it.
