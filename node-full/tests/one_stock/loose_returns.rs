@@ -6,7 +6,11 @@ use super::{
     region, tablets, units,
     wholesale::{CASE, SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
 };
-use crate::{stock_balance::fields, test_node::TestNode};
+use crate::{
+    rng::{SeededRng, env_or},
+    stock_balance::fields,
+    test_node::TestNode,
+};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
@@ -376,12 +380,81 @@ async fn a_returned_box_goes_back_under_its_own_order() {
             let returned = json!({ "dispensing": done["id"], "code": code, "quantity": units(amount) });
             buyer.post("/v1/dispensings/return", returned).await;
         }
-        for hold in buyer.get("/v1/stock/quarantine").await["holds"].as_array().unwrap().iter().filter(|_| is_released)
-        {
-            let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
-            buyer.post(&path, json!({ "reason": "Sealed" })).await;
+        if is_released {
+            release_all(buyer).await;
         }
         let sent = buyer.post("/v1/stock/return", json!({ "lines": [{ "code": codes[0], "quantity": 1 }] })).await;
         assert_eq!(sent["entries"][0]["order"], "PO-10", "{amount} {is_released}: {sent}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_never_goes_back_under_the_order_of_other_goods() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for has_counted in [false, true] {
+        let node = region().await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        sell(&node, "8", json!([codes[0]])).await;
+        sell(&node, "9", json!([codes[1]])).await;
+        seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([codes[2]])).await;
+        buyer.post("/v1/packs/receive", json!(codes[..3])).await;
+        if has_counted {
+            order_counted(&node).await;
+            seller.post(SHIP, goods("A1", 5)).await;
+            buyer.post("/v1/goods-in", goods("A1", 5)).await;
+        }
+        for code in &codes[..3] {
+            let done = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": code })).await;
+            buyer.post("/v1/dispensings/return", json!({ "dispensing": done["id"], "code": code })).await;
+        }
+        for step in 0..24 {
+            let at = rng.below(3) as usize;
+            let own = json!(["PO-8", "PO-9", null])[at].clone();
+            let named = json!([null, "PO-8", "PO-9", "PO-1"])[rng.below(3 + u64::from(has_counted)) as usize].clone();
+            let request = json!({ "order": named, "lines": [{ "code": codes[at], "quantity": 1 }] });
+            if !named.is_null() && named != own {
+                buyer.refusal("/v1/stock/return", request).await;
+                continue;
+            }
+            let entry = buyer.post("/v1/stock/return", request).await["entries"][0].take();
+            assert_eq!(entry["order"], own, "step {step}");
+            buyer.post("/v1/stock/reverse", json!({ "entry": entry["number"], "reason": "Typo" })).await;
+            if rng.below(3) == 0 {
+                release_all(buyer).await;
+            }
+        }
+    }
+}
+
+async fn release_all(staff: Staff<'_>) {
+    for hold in staff.get("/v1/stock/quarantine").await["holds"].as_array().unwrap() {
+        let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
+        staff.post(&path, json!({ "reason": "Sealed" })).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_was_dispensed_again_stays_with_its_patient_in_a_recall() {
+    for (is_scanned, is_sent) in [(true, true), (true, false), (false, true)] {
+        let node = region().await;
+        let ([.., last], codes) = sell_twice(&node).await;
+        for (code, given, back) in [(&codes[0], 10, 10), (&codes[1], 6, 3)] {
+            let paper = json!({ "patient": last.patient().await, "code": code, "quantity": units(given) });
+            let done = last.post("/v1/dispensings", paper).await;
+            let returned = json!({ "dispensing": done["id"], "code": code, "quantity": units(back) });
+            last.post("/v1/dispensings/return", returned).await;
+            if given == back {
+                release_all(last).await;
+                let code = if is_scanned { code.clone() } else { batch_code(&gtin(1), "A1") };
+                let paper = json!({ "patient": last.patient().await, "code": code, "quantity": units(10) });
+                last.post("/v1/dispensings", paper).await;
+            }
+        }
+        if is_sent {
+            last.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[1]])).await;
+        }
+        let dispensed = last.progress(&gtin(1), "A1").await["packs"]["dispensed"].take();
+        assert_eq!((boxes(last).await, dispensed), (2, json!(1)), "{is_scanned} {is_sent}");
     }
 }

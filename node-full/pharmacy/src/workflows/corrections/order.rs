@@ -57,7 +57,7 @@ fn book_counted(
 ) -> Result<(), Problem> {
     for line in receipt.lines.iter().filter(|line| line.packs > 0) {
         if line.action == ReceiptAction::Receive {
-            return Err(refusal(line, "invalid.receipt-serials"));
+            return Err(refusal(line, "invalid.receipt-order-serials"));
         }
         if line.action == ReceiptAction::Count {
             let batch = (names::product(&line.product)?, names::lot(&line.lot)?);

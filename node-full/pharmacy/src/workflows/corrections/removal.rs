@@ -2,7 +2,10 @@
 
 use crate::domain::{
     controlled,
-    restrictions::{stock_holds::StoredHold, types::HoldReason},
+    restrictions::{
+        stock_holds::{StoredHold, box_name},
+        types::HoldReason,
+    },
     stock::counted::{
         service::{
             Booking,
@@ -10,7 +13,7 @@ use crate::domain::{
             checked_text,
             corrections::{Correction, Moment},
             journal::{self, Head},
-            location,
+            location, returned_boxes,
             writer::{self, JournalWriter},
         },
         types::{EntryDetails, EntryKind, JournalEntry},
@@ -140,6 +143,10 @@ fn book(
     if restored > 0 {
         let hold = StoredHold {
             note: Some(reason),
+            returned_box: returned_boxes::REMOVED
+                .get(journal.tx, &(journal.booking.member, root))?
+                .as_ref()
+                .map(box_name),
             time_ms: returned_ms.unwrap_or(journal.now.0),
             ..journal.new_hold(HoldReason::Inspection)?
         };

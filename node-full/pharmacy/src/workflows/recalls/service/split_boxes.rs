@@ -8,7 +8,7 @@ use super::{journeys::Journeys, scope::Scope};
 use crate::{
     domain::{
         pack_history::{HistoryReader, has_loose_returns},
-        stock::counted::service::{surplus, totals::PackTotals},
+        stock::counted::service::{returned_boxes, surplus, totals::PackTotals},
     },
     workflows::recalls::types::progress::RecallCounts,
 };
@@ -38,11 +38,12 @@ pub(super) fn merge(
     }
     let Origins { packs: origins, room } = origins(index, member, scope)?;
     let mut twice = returned.packs.min((room + returned.lacking) / returned.size);
+    // If it is unclear which box the units are from, a patient's box stays with its patient.
     for (column, count) in [
-        (&mut packs.dispensed, origins.dispensed),
         (&mut packs.other, origins.other),
         (&mut packs.destroyed, origins.destroyed),
         (&mut packs.returned, origins.returned),
+        (&mut packs.dispensed, origins.dispensed),
     ] {
         let merged = twice.min(count).min(*column);
         *column -= merged;
@@ -70,6 +71,7 @@ fn origins(index: &LedgerIndex<'_>, member: MemberId, scope: &Scope) -> Result<O
             let history = histories.read(&pack)?;
             let own = history.dispensings.iter().filter(|it| it.head.member == member);
             let room = own.map(|it| u64::from(it.returned)).sum::<u64>().min(history.taken.into()) + surplus;
+            let room = room.saturating_sub(returned_boxes::with_patients(index, &(member, pack))?);
             if room > 0 {
                 found.room += room;
                 *(if is_held { found.packs.column(standing, &journey) } else { &mut found.packs.returned }) += 1;

@@ -351,6 +351,8 @@ fn remove(
         {
             returned_boxes::remove(journal.tx, &(journal.booking.member, pack.clone()), units.unsigned_abs())?;
         }
+        let named = holds.iter().map(|(hold, _)| hold).find(|hold| Some(&hold.id) == line.hold.as_ref());
+        returned_boxes::note_removal(journal.tx, (journal.booking.member, number), named, line.scanned_box.as_ref())?;
         if kind == EntryKind::SupplierReturn && (is_all_faulty || faulty(&holds) > 0) {
             HELD_RETURNS.insert(journal.tx, &(journal.booking.member, number), &())?;
         }

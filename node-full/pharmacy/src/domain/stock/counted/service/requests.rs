@@ -5,8 +5,7 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, return_orders, returned_boxes, scan, surplus_boxes,
-    writer::{self, JournalWriter},
+    location, return_orders, returned_boxes, scan, surplus_boxes, writer,
 };
 use crate::domain::{
     controlled,
@@ -73,29 +72,13 @@ pub fn return_as_of(
         let Some(purchase) = &purchase else { return booking::append_return(journal, &delivery, reason, &lines, late) };
         let goods = return_orders::append_under(journal, purchase, (&delivery, reason, late), &lines)?;
         purchase.check_return(journal.tx, &goods)?;
-        require_ordered(journal, purchase, &lines)?;
+        return_orders::require_ordered(node, journal, purchase, &lines)?;
         purchase.book_return(journal.tx, &origin.request, &goods)
     })?;
     if entries.iter().any(|it| it.details.order.is_some()) {
         node.local_changes().note(origin.member, LocalChange::Orders);
     }
     Ok(entries)
-}
-
-/// Refuses to count a batch against an order under which it never arrived.
-fn require_ordered(journal: &JournalWriter<'_>, purchase: &Purchase, lines: &[BookedLine]) -> Result<(), Problem> {
-    for (item, line) in lines.iter().enumerate() {
-        let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
-        let receipts = entries.filter(|it| it.kind == EntryKind::Receipt);
-        let orders = receipts.map(|it| return_orders::order_of(journal.tx, journal.booking.member, it));
-        let orders = orders.collect::<Result<Vec<_>, _>>()?;
-        if !orders.iter().flatten().any(|order| purchase.is_named(order))
-            && purchase.dispensed_of(&line.product, &line.lot)? == 0
-        {
-            return Err(invalid::value("order", line.lot.as_str(), "invalid.order-batch").extra("item", item));
-        }
-    }
-    Ok(())
 }
 
 pub(super) fn require_countersigner(node: &Node, origin: Booking<'_>, lines: &[BookedLine]) -> Result<(), Problem> {

@@ -1,4 +1,4 @@
-//! Finds the orders for a return that names none, so that the member who shipped the goods learns of it.
+//! Finds or checks the orders of a return, so that the member who shipped the goods learns of it.
 
 use super::{
     Delivery,
@@ -21,8 +21,9 @@ use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId, ProductCode},
 };
-use medproof_ledger::node::Node;
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
+use medproof_rules::body::number;
 
 /// The orders under which a batch came, newest first, each with its number.
 type Purchases = Vec<(String, Purchase)>;
@@ -43,10 +44,13 @@ pub(super) fn find(
                 numbers.extend((!numbers.contains(&order)).then_some(order));
             }
         }
+        let origin = origin(node, member, line)?;
+        if origin.as_ref().map_or(Ok(false), |pack| came_on_ledger(node, member, pack))? {
+            numbers.clear();
+        }
         // Stock that never arrived by count has come back from patients.
         let is_from_patients = numbers.is_empty();
         if is_from_patients {
-            let origin = origin(node, member, line)?;
             let names = Purchase::with_dispensed(node, member, (&line.product, &line.lot), origin.as_ref())?;
             numbers.extend(names.into_iter().rev().map(Some));
         }
@@ -81,6 +85,48 @@ fn origin(node: &Node, member: MemberId, line: &BookedLine) -> Result<Option<Pac
     let holds = line.hold.as_ref().map(|_| stock_holds::all(&node.view(), member)).transpose()?.unwrap_or_default();
     let hold = holds.iter().find(|(_, it)| Some(&it.id) == line.hold.as_ref());
     Ok(hold.and_then(|(_, it)| it.held_box()).or_else(|| line.scanned_box.clone()))
+}
+
+/// Returns true if the member has dispensed from a pack that another member had put on the ledger.
+fn came_on_ledger(node: &Node, member: MemberId, pack: &PackId) -> Result<bool, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut is_dispensed = false;
+    for (at, step) in index.custody(&index.paths().pack(pack))? {
+        match step.entry().kind {
+            kind @ number::PACK_RECORD if index.sender(kind, at)? == member => return Ok(false),
+            kind @ (number::DISPENSE | number::DISPENSE_PARTLY) => is_dispensed |= index.sender(kind, at)? == member,
+            _ => {}
+        }
+    }
+    Ok(is_dispensed)
+}
+
+/// Refuses to count a batch or a box against an order under which it never arrived.
+pub(super) fn require_ordered(
+    node: &Node,
+    journal: &JournalWriter<'_>,
+    purchase: &Purchase,
+    lines: &[BookedLine],
+) -> Result<(), Problem> {
+    let member = journal.booking.member;
+    for (item, line) in lines.iter().enumerate() {
+        let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
+        let receipts = entries.filter(|it| it.kind == EntryKind::Receipt);
+        let orders = receipts.map(|it| order_of(journal.tx, member, it)).collect::<Result<Vec<_>, _>>()?;
+        let has_counted = orders.iter().flatten().any(|order| purchase.is_named(order));
+        if !has_counted && purchase.dispensed_of(&line.product, &line.lot)? == 0 {
+            return Err(invalid::value("order", line.lot.as_str(), "invalid.order-batch").extra("item", item));
+        }
+        if let Some(pack) = origin(node, member, line)?
+            && (!has_counted || came_on_ledger(node, member, &pack)?)
+            && !purchase.has_pack(&pack)?
+        {
+            let problem = invalid::parameter("order").because("invalid.order-return-pack");
+            return Err(problem.with("number", purchase.name()).extra("item", item));
+        }
+    }
+    Ok(())
 }
 
 /// Books each line's packs under its orders, as far as they came under them, and the rest under none.

@@ -42,6 +42,18 @@ pub(super) fn remove(tx: &Transaction<'_>, key: &(MemberId, PackId), units: u64)
     RELEASED.insert(tx, key, &(product, lot, released.saturating_sub(units)))
 }
 
+/// Notes the box whose units the entry `number` has removed: that of its `hold`, or else a released one that was `scanned`.
+pub(super) fn note_removal(
+    tx: &Transaction<'_>,
+    (member, number): (MemberId, u64),
+    hold: Option<&StoredHold>,
+    scanned: Option<&PackId>,
+) -> Result {
+    let is_released = scanned.map_or(Ok(false), |pack| RELEASED.contains(tx, &(member, pack.clone())))?;
+    let held = hold.filter(|it| it.returned_box.is_some()).and_then(StoredHold::held_box);
+    held.as_ref().or(scanned.filter(|_| is_released)).map_or(Ok(()), |pack| REMOVED.insert(tx, &(member, number), pack))
+}
+
 /// Notes the location to which a released box has been moved by its code.
 pub(super) fn note_move(tx: &Transaction<'_>, key: &(MemberId, PackId), site: SiteId) -> Result {
     if RELEASED.contains(tx, key)? { MOVED.insert(tx, key, &site) } else { Ok(()) }
@@ -100,6 +112,14 @@ pub(crate) fn used_up(
     Ok(dispensed(rows, key, contents, Some(request))?.saturating_sub(released))
 }
 
+/// Sums the units that patients have got from a released box, and have not brought back.
+pub(crate) fn with_patients(index: &LedgerIndex<'_>, key: &(MemberId, PackId)) -> Result<u64> {
+    let Some((product, lot, _)) = RELEASED.get(index.view(), key)? else { return Ok(0) };
+    let contents = own::batch_contents(index.view(), index, &(key.0, product, lot))?;
+    let given = dispensings(index.view(), key)?;
+    Ok(given.iter().map(|it| u64::from(it.amount.saturating_sub(it.returned)) * it.factor(contents)).sum())
+}
+
 /// Lists the counted dispensings under a box's code, without mistakes.
 pub(crate) fn dispensings(rows: &impl Readable, key: &(MemberId, PackId)) -> Result<Vec<Dispensing>> {
     let mut found = Vec::new();
@@ -134,6 +154,8 @@ pub(crate) fn scanned_box(rows: &impl Readable, member: MemberId, dispensing: &D
 /// The counted batch of each box, and all units that have been released in it.
 pub(super) const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
 pub(super) const MOVED: Table<(MemberId, PackId), SiteId> = Table::new("returned-box-site");
+/// The box whose units a write-off or a return has taken, by the entry's number. A reversal puts them back into it.
+pub(crate) const REMOVED: Table<(MemberId, u64), PackId> = Table::new("returned-box-removal");
 const DISPENSINGS: Table<(MemberId, PackId, Digest), ()> = Table::new("returned-box-dispensing");
 const BOXES: Table<(MemberId, Digest), PackId> = Table::new("returned-box-request");
 const SCANNED: Table<(MemberId, Digest), PackId> = Table::new("scanned-box-request");

@@ -113,8 +113,8 @@ impl Purchase {
         Ok(Self { orders, order })
     }
 
-    /// Names the member's recent orders from which returned units of a batch can be, newest first. That is the order of
-    /// their box, if `origin` names it. Else it is those whose packs patients have returned units from, or else have had.
+    /// Names the member's recent orders from which returned units of a batch can be, newest first. That is only the order
+    /// of their box, if `origin` names it. Else it is those whose packs patients have returned units from, or else have had.
     pub(crate) fn with_dispensed(
         node: &Node,
         member: MemberId,
@@ -137,6 +137,8 @@ impl Purchase {
             let name = order.number().unwrap_or_else(|| order.id_text());
             if packs.iter().any(|(pack, _)| origin == Some(pack)) {
                 return Ok(vec![name]);
+            } else if origin.is_some() {
+                continue;
             }
             let mut has_returns = false;
             for (pack, _) in &packs {
@@ -271,7 +273,14 @@ impl Purchase {
         Ok(packs.into_iter().map(|(pack, lot)| (pack.product.clone(), lot)).collect())
     }
 
-    /// Counts those packs of one batch.
+    /// Returns true if a pack came under the order, by its serial.
+    pub(crate) fn has_pack(&self, pack: &PackId) -> Result<bool, Problem> {
+        let tally = Tally::of(&self.orders, &self.order)?;
+        let dispensed = tally.dispensed_packs(&self.orders.index())?;
+        Ok(dispensed.iter().any(|it| it.0 == pack) || tally.recorded_packs().any(|it| it == *pack))
+    }
+
+    /// Counts the dispensed packs of one batch.
     pub(crate) fn dispensed_of(&self, product: &ProductCode, lot: &Lot) -> Result<i64, Problem> {
         Ok(self.dispensed_batches()?.iter().map(|it| i64::from(it.0 == *product && it.1.is_same(lot))).sum())
     }
