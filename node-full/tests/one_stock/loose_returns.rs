@@ -3,7 +3,7 @@
 use super::{
     HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, pack_code,
     prescriptions::with,
-    region, tablets, units,
+    region, tablets, units, warnings,
     wholesale::{CASE, SHIP, TAKE_BACK, WHOLESALER, goods, incoming, order_counted, sell, stock_up},
 };
 use crate::{
@@ -417,7 +417,9 @@ async fn a_box_never_goes_back_under_the_order_of_other_goods() {
                 buyer.refusal("/v1/stock/return", request).await;
                 continue;
             }
-            let entry = buyer.post("/v1/stock/return", request).await["entries"][0].take();
+            let sent = buyer.send("/v1/stock/return", &request).await;
+            assert_eq!(warnings(&sent) == "returned-without-order", own.is_null(), "step {step}");
+            let entry = sent.json()["entries"][0].take();
             assert_eq!(entry["order"], own, "step {step}");
             buyer.post("/v1/stock/reverse", json!({ "entry": entry["number"], "reason": "Typo" })).await;
             if rng.below(3) == 0 {

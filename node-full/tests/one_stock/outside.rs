@@ -2,7 +2,7 @@
 
 use super::{
     HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, PHARMACY, REGULATOR, Staff, counts::on_hand_and_usable, gtin, pack_code,
-    region, tablets, warnings,
+    region, tablets, warnings, wholesale,
 };
 use crate::{stock_balance::fields, test_node::TestNode};
 use medproof_tests::calendar;
@@ -188,4 +188,22 @@ async fn an_order_with_the_outside_wholesaler_counts_its_packs_and_their_returns
     let line = json!({ "product": gtin(2), "lot": "B1", "quantity": 1, "hold": buyer.get("/v1/stock/quarantine").await["holds"][0]["id"] });
     buyer.post("/v1/stock/return", json!({ "order": "PO-1", "lines": [line] })).await;
     assert_eq!(fields(&buyer.get(&path).await["lines"], &["received", "returned"]), json!([[1, 1], [0, 1]]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_makers_box_is_not_shipped_by_count_because_nobody_could_receive_it() {
+    let node = region().await;
+    let [maker, buyer] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let code = &make(maker).await[0];
+    let lines = json!([{ "product": gtin(1), "quantity": 1 }]);
+    let order = json!({ "number": "PO-1", "supplier": { "member": MANUFACTURER }, "lines": lines });
+    buyer.post("/v1/purchase-orders", order).await;
+    maker.post(&format!("/v1/packs/ship?consignee={HOSPITAL}&order=PO-1"), json!([code])).await;
+    buyer.post("/v1/packs/receive", json!([code])).await;
+    let done = buyer.post("/v1/dispensings", json!({ "patient": buyer.patient().await, "code": code })).await;
+    buyer.post("/v1/dispensings/return", json!({ "dispensing": done["id"], "code": code })).await;
+    buyer.post("/v1/stock/return", json!({ "lines": [{ "code": code, "quantity": 1 }] })).await;
+    maker.post(wholesale::TAKE_BACK, wholesale::goods("A1", 1)).await;
+    let refusal = maker.send(wholesale::SHIP, &wholesale::goods("A1", 1)).await;
+    assert!(refusal.text().contains("cannot receive them by count"), "{}", refusal.text());
 }

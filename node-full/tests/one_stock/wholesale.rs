@@ -2,7 +2,7 @@
 
 use super::{
     HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, counts::on_hand_and_usable, gtin, pack_code,
-    prescriptions::with, region, tablets,
+    prescriptions::with, region, tablets, warnings,
 };
 use crate::{stock_balance::fields, test_node::TestNode};
 use medproof_basics::clock::format_time;
@@ -571,4 +571,50 @@ async fn a_delivery_beyond_its_order_is_refused_as_a_whole_although_it_names_non
         buyer.post("/v1/goods-in", json!({ "lines": lines(3), "override_reason": "Kept" })).await;
         assert_eq!(buyer.balanced_units(&gtin(1)).await, 30);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn both_parties_are_warned_if_a_delivery_lacks_its_open_order() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    let ship = async |to: u32, code: &str| {
+        warnings(&seller.send(&format!("/v1/packs/ship?consignee={to}"), &json!([code])).await).to_owned()
+    };
+    assert_eq!(ship(OTHER_HOSPITAL, &codes[0]).await, "");
+    sell(&node, "8", json!([codes[1]])).await;
+    assert_eq!(ship(WHOLESALER, &codes[2]).await, "");
+    assert_eq!(ship(OTHER_HOSPITAL, &codes[3]).await, "shipped-without-order");
+    assert_eq!(ship(OTHER_HOSPITAL, CASE).await, "shipped-without-order");
+    assert_eq!(warnings(&buyer.send("/v1/packs/receive", &json!([codes[0]])).await), "open-order");
+    for (code, orders, expected) in [
+        (&*codes[1], json!([]), Value::Null),
+        (&codes[3], json!(["PO-8"]), json!("open-order")),
+        (CASE, json!(["PO-8"]), json!("open-order")),
+    ] {
+        let delivery = json!({ "lines": [{ "code": code }] });
+        assert_eq!(buyer.post("/v1/goods-in/preview", delivery.clone()).await["open_orders"], orders);
+        assert_eq!(buyer.post("/v1/goods-in", delivery).await["warnings"][0], expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_misses_its_order_warns_the_buyer_and_is_a_task_once_taken_back() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    let tasks = async || [seller.tasks().await, buyer.tasks().await].map(|it| it.contains(&json!("counted-twice")));
+    assert_eq!(tasks().await, [false; 2]);
+    let unnamed = with(goods("A1", 4), "order", Value::Null);
+    let sent = buyer.send("/v1/stock/return", &with(unnamed.clone(), "supplier", "Another spelling")).await;
+    assert_eq!(warnings(&sent), "returned-without-order");
+    seller.post(TAKE_BACK, with(goods("A1", 4), "confirmed", true)).await;
+    for _ in 0..2 {
+        assert_eq!(tasks().await, [true; 2]);
+    }
+    buyer.post("/v1/stock/reverse", json!({ "entry": sent.json()["entries"][0]["number"], "reason": "Typo" })).await;
+    let sent = buyer.send("/v1/stock/return", &unnamed).await;
+    assert!(sent.status.is_success() && !warnings(&sent).contains("returned-without-order"));
+    assert_eq!(tasks().await, [false; 2]);
 }

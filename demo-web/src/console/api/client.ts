@@ -48,7 +48,14 @@ export const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarnin
 export const apiEvents = new EventTarget();
 
 /** The warnings about goods that were just moved. Each is also an event. */
-export const DOUBTS = ["unidentified-medicine", "recall-reported", "suspect-pack", "custody-gap"] as const;
+export const DOUBTS = [
+  "unidentified-medicine",
+  "recall-reported",
+  "suspect-pack",
+  "custody-gap",
+  "shipped-without-order",
+  "returned-without-order",
+] as const;
 
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
 const pendingKeys = new Map<string, string>();
@@ -68,7 +75,7 @@ async function send(request: Request, onPart?: PartListener): Promise<Response> 
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
-    if (/^\/v1\/(packs\/|stock\/(move|ship))/.test(pathname)) {
+    if (/^\/v1\/(packs\/|stock\/(move|ship|return))/.test(pathname)) {
       for (const doubt of DOUBTS) if (hasWarning(response, doubt)) apiEvents.dispatchEvent(new Event(doubt));
     }
     return response;

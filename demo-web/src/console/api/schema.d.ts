@@ -10538,7 +10538,7 @@ export interface components {
             reports: components["schemas"]["ReportedRecall"][];
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown" | "blocked-return" | "custody-gap" | "recall-reported" | "suspect-pack" | "partly-received" | "surplus-in-box";
+        RequestWarning: "count-replaced" | "deceased-patient" | "details-disputed" | "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "not-backed-up" | "open-order" | "part-on-hold" | "patient-unknown" | "prescription-overridden" | "quantity-not-compared" | "quarantined-by-contract" | "repeated-dispensing" | "serial-not-checked" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward" | "unusable-stock" | "several-batches" | "possibly-recalled" | "unidentified-medicine" | "medicines-differ" | "prescription-skipped" | "late-entry" | "late-prescription" | "write-off-needed" | "recalls-unknown" | "blocked-return" | "custody-gap" | "recall-reported" | "suspect-pack" | "partly-received" | "surplus-in-box" | "shipped-without-order" | "returned-without-order";
         /** @description A quantity in a request. */
         RequestedQuantity: {
             /** @description `pack`, `unit` for the medicine's base unit, or that unit's name, such as `tablet`. */
@@ -10735,6 +10735,12 @@ export interface components {
              * @description The buyer's member ID.
              */
             buyer: number;
+            /**
+             * Format: uint64
+             * @description The part of them that is still on the buyer's books.
+             * @default 0
+             */
+            counted_twice: number;
             /** @description Whether the line lists returned packs with serials, which the seller scans at goods-in. */
             has_serials: boolean;
             /**
@@ -11120,7 +11126,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order" | "batch-disputed";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order" | "batch-disputed" | "counted-twice";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */

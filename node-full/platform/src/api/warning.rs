@@ -81,6 +81,10 @@ pub enum Warning {
     PartlyReceived,
     /// The box has further units that a stocktake found. If the patient gets them, dispense the box again.
     SurplusInBox,
+    /// The recipient has an open order for these goods, which the shipment does not name.
+    ShippedWithoutOrder,
+    /// The goods came from a member, but their return is on no order. That member does not learn of it.
+    ReturnedWithoutOrder,
 }
 
 impl Warning {

@@ -83,12 +83,14 @@ pub(crate) async fn return_to_supplier(
     bytes: Bytes,
 ) -> HandlerResult {
     let late = late.checked(&app.node, context.caller()?)?;
-    let mut warning = None;
+    let mut found = Vec::new();
     let response = book(&app.node, &context, &bytes, |node, origin, request: &StockDeliveryRequest<_>| {
-        warning = requests::hold_warning(node, origin, request.location.as_deref(), &request.lines);
-        requests::return_as_of(node, origin, request, late.as_ref())
+        found.extend(requests::hold_warning(node, origin, request.location.as_deref(), &request.lines));
+        let (entries, warning) = requests::return_with_warning(node, origin, request, late.as_ref())?;
+        found.extend(warning);
+        Ok(entries)
     })?;
-    Ok(warnings::attach(response, warning))
+    Ok(warnings::attach(response, found))
 }
 
 /// Books a shipment to a customer.

@@ -209,6 +209,14 @@ export const MESSAGES = defineMessages({
     "The goods that you have just received have passed through a company that is not a member. Check the delivery papers and the seals.",
     "刚才收货的药品经非成员单位流转，请核对随货同行单和包装封口。",
   ],
+  shippedWithoutOrder: [
+    "The recipient has an open order for the goods that you have just shipped. If they are for that order, cancel the shipment and ship them from the order's page.",
+    "收货单位有包含刚才所发药品的未完成订单。如属该订单，请取消发货，在订单页面重新发货。",
+  ],
+  returnedWithoutOrder: [
+    "The goods that you have just returned came from a member, which does not learn of a return without an order. If it gets them back, reverse the entry and name the order. If they came without one, write them off instead.",
+    "刚才退货的药品来自成员单位，但未关联订单，对方不会收到退货信息。如退给该单位，请冲红后填写订单重新退货；无订单到货的请改为报损。",
+  ],
   movedUnidentified: [
     "The goods that you just booked may be a recalled medicine under another name. Check the stock tasks before you hand them over.",
     "刚才登记的药品可能是被召回品种的其他名称，交付前请先在库存的“待核实”中核对。",

@@ -5,7 +5,7 @@ import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 
-/** Warns about moved goods that may be recalled or falsified, until the user closes it. */
+/** Warns about moved goods that may be recalled or falsified, or that lack their order, until the user closes it. */
 export function MovementWarnings(): ReactNode {
   const t = useMessages(MESSAGES);
   const close = useMessages(COMMON)("close");
@@ -30,4 +30,6 @@ const TEXTS = {
   "recall-reported": "movedReported",
   "suspect-pack": "movedSuspect",
   "custody-gap": "movedFromOutside",
+  "shipped-without-order": "shippedWithoutOrder",
+  "returned-without-order": "returnedWithoutOrder",
 } as const;

@@ -234,6 +234,15 @@ export const TASK_MESSAGES = defineMessages({
     "Read the boxes. Then correct the wrong receipt, or reverse the wrong shipment or return and enter it again. If the right batch is blocked, make that a late entry.",
     "请核对实物，由记错的一方更正入库单，或将发货、退货记录冲红后重新录入。正确批号已停用的，请按补录办理。",
   ],
+  "counted-twice": ["Packs counted twice", "双方重复记账"],
+  "counted-twice.task": [
+    "The seller of order {other} has taken back packs that the buyer still counts",
+    "订单 {other} 的供货单位已收回药品，购货单位尚未退货",
+  ],
+  "counted-twice.advice": [
+    "Count the boxes. Then the buyer enters the return on this order, or the seller reverses its entry.",
+    "请清点实物，由购货单位按该订单办理退货，或由供货单位将销后退回记录冲红。",
+  ],
   "receipt-without-order": ["Receipt without its order", "入库单未关联订单"],
   "receipt-without-order.task": [
     "Order {other} shows a received batch as in transit",

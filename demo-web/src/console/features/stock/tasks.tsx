@@ -189,6 +189,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
         )
       );
     case "batch-disputed":
+    case "counted-twice":
     case "receipt-without-order":
     case "overdue-order":
       return link("get /v1/purchase-orders/{order}", t("openOrder"), paths.order(other));
@@ -252,6 +253,7 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "owned-by-mistake": "warning",
   "overdue-order": "warning",
   "batch-disputed": "error",
+  "counted-twice": "error",
   "receipt-without-order": "warning",
   recount: "warning",
   "wrong-link": "error",

@@ -113,17 +113,7 @@ pub fn list(node: &Node, member: MemberId) -> Result<StockTasks, Problem> {
     tasks.extend(unidentified_medicines(node, index, member)?);
     tasks.extend(prescription_check(node, &index, member)?);
     tasks.extend(uncertain_stock(&book, member)?);
-    let shipped = shipments::underway(node, member, false)?;
-    tasks.extend(receipts_without_order(node, &index, member, &shipped.batches)?);
-    for it in shipped.disputes {
-        let product = names::product(&it.product)?;
-        let lot = names::lot(if it.buyer == member.0 { &it.received_lot } else { &it.shipped_lot })?;
-        let task = StockTask::new(TaskKind::BatchDisputed, Some(it.number));
-        tasks.push(match own::info(&index, member, &product)? {
-            Some(info) => task.about(&product, &info, Some(&lot)),
-            None => task,
-        });
-    }
+    tasks.extend(order_differences(node, &index, member)?);
     tasks.sort_by_key(|task| {
         (!matches!(task.kind, TaskKind::PossibleRecall | TaskKind::UnidentifiedMedicine), task.kind)
     });
@@ -141,6 +131,28 @@ impl StockTask {
     }
 }
 
+/// Lists the counted goods that the parties of an order have booked differently.
+fn order_differences(node: &Node, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<StockTask>, Problem> {
+    let shipped = shipments::underway(node, member, false)?;
+    let mut tasks = receipts_without_order(node, index, member, &shipped.batches)?;
+    let disputed = shipped.disputes.iter().map(|it| {
+        let lot = if it.buyer == member.0 { &it.received_lot } else { &it.shipped_lot };
+        (TaskKind::BatchDisputed, &it.number, &it.product, lot)
+    });
+    let twice = shipped.batches.iter().filter(|it| it.counted_twice > 0);
+    for (kind, order, product, lot) in
+        disputed.chain(twice.map(|it| (TaskKind::CountedTwice, &it.number, &it.product, &it.lot)))
+    {
+        let product = names::product(product)?;
+        let task = StockTask::new(kind, Some(order.clone()));
+        tasks.push(match own::info(index, member, &product)? {
+            Some(info) => task.about(&product, &info, Some(&names::lot(lot)?)),
+            None => task,
+        });
+    }
+    Ok(tasks)
+}
+
 /// Lists the counted shipments that staff may have received before their figures arrived.
 fn receipts_without_order(
     node: &Node,
@@ -149,7 +161,7 @@ fn receipts_without_order(
     underway: &[ShippedBatch],
 ) -> Result<Vec<StockTask>, Problem> {
     let mut tasks = Vec::new();
-    for shipped in underway.iter().filter(|it| it.buyer == member.0) {
+    for shipped in underway.iter().filter(|it| it.buyer == member.0 && it.in_transit > 0) {
         let ordered = Purchase::find(node, member, &shipped.order)?.day();
         let lot = names::lot(&shipped.lot)?;
         for product in links::products(index, member, &names::product(&shipped.product)?)? {

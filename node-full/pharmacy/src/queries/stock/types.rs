@@ -205,6 +205,8 @@ pub enum TaskKind {
     ReceiptWithoutOrder,
     /// The other party of the order `other` has this batch under another number. One of them must correct its entry.
     BatchDisputed,
+    /// The seller of the order `other` has taken back packs that are still on the buyer's books.
+    CountedTwice,
 }
 
 /// The moves between a member's locations in a period.

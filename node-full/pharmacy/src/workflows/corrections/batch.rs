@@ -166,7 +166,7 @@ pub(super) fn entries_of(journal: &JournalWriter<'_>, id: Digest, batch: &Batch)
 fn require_same_packs(journal: &JournalWriter<'_>, wrong: &Batch, right: &Batch) -> Result<(), Problem> {
     let JournalWriter { tx, index, booking, .. } = *journal;
     let size = |batch: &Batch| own::batch_contents(tx, &index, &batch.key(booking.member)).map(|it| it.per_pack);
-    if own::batch_recorder(&index, &right.product, &right.lot)?.is_none() && right.has_serials(&index)? {
+    if right.needs_scans(&index)? {
         return Err(invalid::parameter("lot").because("invalid.scan-serials"));
     }
     match size(wrong)? {

@@ -82,7 +82,8 @@ pub(crate) async fn act<P: OwnParams>(
         let moved =
             scans.iter().zip(&done.left_out).filter(|(_, refusal)| refusal.is_none()).map(|(scan, _)| scan.as_str());
         let outage = if is_handover { handover::outage_warning(&app.node) } else { None };
-        let mut found = Vec::from_iter([warning, gap, outage].into_iter().flatten());
+        let unnamed = block_in_place(|| service::order_warning(&app.node, member, kind, &done));
+        let mut found = Vec::from_iter([warning, gap, outage, unnamed].into_iter().flatten());
         found.extend(block_in_place(|| handover::scan_warnings(&app.node, member, moved)));
         return Ok(warnings::attach(build_response(&context, kind, done, order), found));
     }

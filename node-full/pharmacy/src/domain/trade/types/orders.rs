@@ -372,4 +372,7 @@ pub struct ShippedBatch {
     pub returning_units: Option<u64>,
     /// The packs that the seller has taken back.
     pub taken_back: u64,
+    /// The part of them that is still on the buyer's books.
+    #[serde(default)]
+    pub counted_twice: u64,
 }

@@ -50,7 +50,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::{MemberId, ProductCode},
 };
-use medproof_ledger::{index::LedgerIndex, node::Node, proofs::check_scan_count};
+use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node, proofs::check_scan_count};
 use medproof_platform::{
     api::{
         invalid,
@@ -93,7 +93,10 @@ pub fn preview(
 ) -> Result<DeliveryPreview, Problem> {
     let plan = previewed_plan(node, member, delivery, Source::GoodsIn)?;
     let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(&plan, line, language)).collect();
-    let open_orders = open_orders(node, member, delivery, &plan)?;
+    let mut open_orders = open_orders(node, member, delivery, &plan)?;
+    for number in unnamed_orders(node, member, delivery, &plan)? {
+        open_orders.extend((!open_orders.contains(&number)).then_some(number));
+    }
     Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines, open_orders })
 }
 
@@ -128,6 +131,20 @@ fn open_orders(node: &Node, member: MemberId, delivery: &NewDelivery, plan: &Pla
     }
     let codes = products.into_iter().flat_map(|product| plan.own.linked_to(product).chain([product]));
     orders::suggest(node, member, delivery.supplier.as_deref(), &Vec::from_iter(codes.cloned()))
+}
+
+/// Like [`open_orders`], for the packs and cases that a member has shipped without an order.
+fn unnamed_orders(node: &Node, member: MemberId, delivery: &NewDelivery, plan: &Plan) -> Result<Vec<String>, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let mut items = Vec::new();
+    for line in
+        plan.lines.iter().filter(|it| delivery.order.is_none() && matches!(it.outcome, Ok(ReceiptAction::Receive)))
+    {
+        items.extend(line.goods.as_ref().and_then(line::Goods::pack).map(CanonicalItem::Pack));
+        items.extend(line.unit.map_or(Ok(None), |sscc| index.unit(sscc))?.map(CanonicalItem::Unit));
+    }
+    orders::unordered::open_orders(node, member, items)
 }
 
 /// Receives every line of a delivery.
@@ -178,8 +195,10 @@ async fn begin(
         controlled::require_countersigner(node, member, &plan)?;
     }
     let content = if source == Source::Stock { call.id } else { content_hash(&papers, &plan, delivery) };
-    let has_open_order =
-        delivery.supplier.is_some() && !block_in_place(|| open_orders(node, member, delivery, &plan))?.is_empty();
+    let has_open_order = block_in_place(|| -> Result<_, Problem> {
+        Ok((delivery.supplier.is_some() && !open_orders(node, member, delivery, &plan)?.is_empty())
+            || !unnamed_orders(node, member, delivery, &plan)?.is_empty())
+    })?;
     // A shipment from a member may be using up the same order.
     let _guard = if delivery.order.is_some() { Some(orders::lock(node, member).await?) } else { None };
     let purchase = block_in_place(|| find_purchase(node, member, delivery))?;

@@ -22,7 +22,7 @@ use crate::domain::{
         counted::service::destroyed_boxes::DestroyedBoxes, inventory::service::book::MOVEMENT_KINDS,
         notes::MovementNote,
     },
-    trade::service::orders::movement::OrderCheck,
+    trade::service::orders::{movement::OrderCheck, unordered},
 };
 use crate::workflows::stocktakes::service::booking::follow_surpluses;
 use entry::ParsedItem;
@@ -34,6 +34,7 @@ use medproof_basics::{
 use medproof_core::{
     event::{Event, EventKind},
     hash::Digest,
+    identity::MemberId,
 };
 use medproof_ledger::{
     index::LedgerIndex,
@@ -123,6 +124,20 @@ pub fn custody_warning(node: &Node, kind: EventKind, done: &ActionResult) -> Opt
         history::receipts_from_outside(&index, &item.path(&index.paths())).is_ok_and(|it| it.contains(&receipt.index))
     };
     items::affected_by(&history::act_at(&index, receipt.index).ok()?).iter().any(has_gap).then_some(Warning::CustodyGap)
+}
+
+/// Warns if a shipment or a receipt names no order, although one expects its goods. A failed read is no error.
+pub fn order_warning(node: &Node, member: MemberId, kind: EventKind, done: &ActionResult) -> Option<Warning> {
+    let (number::SHIP | number::RECEIVE, Some(SubmitStatus::Accepted(receipt))) = (kind, &done.acted) else {
+        return None;
+    };
+    let act = history::act_at(&LedgerIndex::new(&node.view()), receipt.index).ok()?;
+    let warning = match &act {
+        Act::Ship(fields) if fields.trade.is_none() => Warning::ShippedWithoutOrder,
+        Act::Receive(fields) if fields.trade.is_none() => Warning::OpenOrder,
+        _ => return None,
+    };
+    (!unordered::open_orders(node, member, items::affected_by(&act)).ok()?.is_empty()).then_some(warning)
 }
 
 /// Returns the reason why the action would refuse one pack, and raises its alert. Sends nothing.

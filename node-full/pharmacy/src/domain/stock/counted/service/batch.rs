@@ -96,6 +96,11 @@ impl Batch {
         Ok(index.stock(Some(&self.product), Some(&self.lot))?.iter().any(|stock| stock.packs > 0))
     }
 
+    /// Returns true if a member has made the batch and given it serials, so that nobody can receive it by count.
+    pub(crate) fn needs_scans(&self, index: &LedgerIndex<'_>) -> Result<bool, Problem> {
+        Ok(own::batch_recorder(index, &self.product, &self.lot)?.is_none() && self.has_serials(index)?)
+    }
+
     /// Returns true if `member` has ever received packs of the batch without serials.
     pub(crate) fn was_received(&self, rows: &impl Readable, member: MemberId) -> Result<bool, NodeError> {
         RECEIVED.contains(rows, &self.key(member))

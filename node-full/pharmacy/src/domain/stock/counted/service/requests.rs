@@ -12,7 +12,9 @@ use crate::domain::{
     medicines::service::own,
     restrictions::stock_holds::{self, StoredHold},
     scanned,
-    stock::counted::types::{EntryKind, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest},
+    stock::counted::types::{
+        EntryKind, JournalEntry, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest,
+    },
     stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
@@ -20,6 +22,7 @@ use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
 use medproof_rules::body::SiteId;
+use std::collections::BTreeSet;
 
 /// Books a move.
 pub fn transfer(node: &Node, origin: Booking<'_>, request: &StockMoveRequest<RequestLine>) -> Booked {
@@ -102,6 +105,25 @@ pub fn hold_warning(node: &Node, origin: Booking<'_>, place: Option<&str>, lines
     let lines = resolve_leaving(node, origin, place, lines).ok()?;
     let mut unnamed = lines.iter().filter(|line| line.hold.is_none() && line.scanned_box.is_none());
     unnamed.any(|line| leaves_held(line).unwrap_or(false)).then_some(Warning::PartOnHold)
+}
+
+/// Like [`return_as_of`], with a warning if goods from a member leave under no order.
+pub fn return_with_warning(
+    node: &Node,
+    origin: Booking<'_>,
+    request: &StockDeliveryRequest<RequestLine>,
+    late: Option<&LateEntry>,
+) -> Result<(Vec<JournalEntry>, Option<Warning>), Problem> {
+    let mut from_members = BTreeSet::new();
+    for line in resolve_leaving(node, origin, request.location.as_deref(), &request.lines)? {
+        if request.order.is_none() && return_orders::is_from_member(node, origin.member, &line)? {
+            from_members.insert((names::product_text(&line.product), line.lot.as_str().to_owned()));
+        }
+    }
+    let entries = return_as_of(node, origin, request, late)?;
+    let mut unordered = entries.iter().filter(|it| it.kind == EntryKind::SupplierReturn && it.details.order.is_none());
+    let is_unannounced = unordered.any(|it| from_members.contains(&(it.product.clone(), it.lot.clone())));
+    Ok((entries, is_unannounced.then_some(Warning::ReturnedWithoutOrder)))
 }
 
 /// Like [`resolve`], where the code of a box that a patient has brought back means the units in it.

@@ -36,24 +36,7 @@ pub(super) fn find(
     lines: &[BookedLine],
 ) -> Result<Vec<Purchases>, Problem> {
     let of_line = |line: &BookedLine| {
-        let mut numbers = Vec::new();
-        for entry in totals::of_batch(&node.view(), (member, line.product.clone(), line.lot.clone())) {
-            let entry = entry?;
-            if entry.kind == EntryKind::Receipt && entry.details.serial.is_none() {
-                let order = order_of(&node.view(), member, entry)?;
-                numbers.extend((!numbers.contains(&order)).then_some(order));
-            }
-        }
-        let origin = origin(node, member, line)?;
-        if origin.as_ref().map_or(Ok(false), |pack| came_on_ledger(node, member, pack))? {
-            numbers.clear();
-        }
-        // Stock that never arrived by count has come back from patients.
-        let is_from_patients = numbers.is_empty();
-        if is_from_patients {
-            let names = Purchase::with_dispensed(node, member, (&line.product, &line.lot), origin.as_ref())?;
-            numbers.extend(names.into_iter().rev().map(Some));
-        }
+        let (numbers, is_from_patients) = sources(node, member, line)?;
         let mut found = Purchases::new();
         for number in numbers.iter().rev().flatten() {
             let Ok(purchase) = Purchase::find(node, member, number) else { continue };
@@ -71,6 +54,38 @@ pub(super) fn find(
         Ok(if is_only || delivery.supplier.is_some() { found } else { Vec::new() })
     };
     lines.iter().map(of_line).collect()
+}
+
+/// Lists the orders under which a line's units can have come, with `None` for a receipt without one. Also returns whether
+/// the units have come back from patients.
+fn sources(node: &Node, member: MemberId, line: &BookedLine) -> Result<(Vec<Option<String>>, bool), Problem> {
+    let mut numbers = Vec::new();
+    for entry in totals::of_batch(&node.view(), (member, line.product.clone(), line.lot.clone())) {
+        let entry = entry?;
+        if entry.kind == EntryKind::Receipt && entry.details.serial.is_none() {
+            let order = order_of(&node.view(), member, entry)?;
+            numbers.extend((!numbers.contains(&order)).then_some(order));
+        }
+    }
+    let origin = origin(node, member, line)?;
+    if origin.as_ref().map_or(Ok(false), |pack| came_on_ledger(node, member, pack))? {
+        numbers.clear();
+    }
+    // Stock that never arrived by count has come back from patients.
+    let is_from_patients = numbers.is_empty();
+    if is_from_patients {
+        let names = Purchase::with_dispensed(node, member, (&line.product, &line.lot), origin.as_ref())?;
+        numbers.extend(names.into_iter().rev().map(Some));
+    }
+    Ok((numbers, is_from_patients))
+}
+
+/// Returns true if a line's units have certainly come from a member.
+pub(super) fn is_from_member(node: &Node, member: MemberId, line: &BookedLine) -> Result<bool, Problem> {
+    let (numbers, _) = sources(node, member, line)?;
+    let has_seller = |number: &String| Purchase::find(node, member, number).is_ok_and(|it| it.seller().is_some());
+    Ok((!numbers.is_empty() && numbers.iter().all(|it| it.as_ref().is_some_and(has_seller)))
+        || origin(node, member, line)?.map_or(Ok(false), |pack| came_on_ledger(node, member, &pack))?)
 }
 
 /// Returns the order of a receipt's entry, which a correction may have changed.

@@ -39,6 +39,9 @@ pub fn ship(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, late: 
             )?;
         }
         append_lines(journal, lines, |journal, batch, line| {
+            if batch.needs_scans(&journal.index)? {
+                return Err(invalid::value("lot", batch.lot.as_str(), "invalid.shipment-serials"));
+            }
             let stock = journal.stock(batch, line.site)?;
             let units = line.amount.units(stock.contents)?;
             let takes_held = (stock.free() + 1..=stock.units).contains(&units.unsigned_abs());

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 /// Returns the numbers of the member's overdue purchases, oldest first. Must not be called inside a transaction.
 pub fn overdue(node: &Node, member: MemberId) -> Result<Vec<String>, Problem> {
     let orders = &Orders::read(node)?;
-    let late = open_purchases(node, orders, member, |order| Ok(order.due_day() < orders.today))?;
+    let late = open_purchases(node, orders, [member; 2], |order| Ok(order.due_day() < orders.today))?;
     Ok(late.into_iter().filter(|order| order.is_overdue).filter_map(|order| order.number).collect())
 }
 
@@ -24,31 +24,44 @@ pub fn suggest(
     products: &[ProductCode],
 ) -> Result<Vec<String>, Problem> {
     let orders = &Orders::read(node)?;
-    let index = &orders.index();
-    let keys = products.iter().map(|code| product_key(index, member, code)).collect::<Result<BTreeSet<_>, _>>()?;
     let supplier = supplier.filter(|name| !name.trim().is_empty());
+    let is_supplier =
+        |order: &Order| supplier.map_or(Ok(true), |name| has_name(&orders.index(), &order.supplier, name));
+    expecting(node, orders, [member; 2], products, is_supplier)
+}
+
+/// Like [`suggest`], for the purchases of `buyer` that `member` is a party to.
+pub(super) fn expecting(
+    node: &Node,
+    orders: &Orders,
+    [member, buyer]: [MemberId; 2],
+    products: &[ProductCode],
+    is_supplier: impl Fn(&Order) -> Result<bool, Problem>,
+) -> Result<Vec<String>, Problem> {
+    let index = &orders.index();
+    let keys = products.iter().map(|code| product_key(index, buyer, code)).collect::<Result<BTreeSet<_>, _>>()?;
     let is_candidate = |order: &Order| -> Result<bool, Problem> {
         let has_product = order.quantities(index)?.is_some_and(|ordered| ordered.keys().any(|key| keys.contains(key)));
-        Ok(has_product && supplier.map_or(Ok(true), |name| has_name(index, &order.supplier, name))?)
+        Ok(has_product && is_supplier(order)?)
     };
-    let candidates = open_purchases(node, orders, member, is_candidate)?;
+    let candidates = open_purchases(node, orders, [member, buyer], is_candidate)?;
     let texts: BTreeSet<String> = keys.iter().map(product_text).collect();
     let is_expected = |line: &OrderLine| line.outstanding > Some(0) && texts.contains(&line.product);
     let expecting = candidates.into_iter().filter(|order| order.lines.iter().any(is_expected));
     Ok(expecting.filter_map(|order| order.number).collect())
 }
 
-/// Describes the member's open purchases that pass `selects`, oldest first. Only these have their goods counted.
+/// Describes the member's open orders from `buyer` that pass `selects`, oldest first. Only these have their goods counted.
 fn open_purchases(
     node: &Node,
     orders: &Orders,
-    member: MemberId,
+    [member, buyer]: [MemberId; 2],
     selects: impl Fn(&Order) -> Result<bool, Problem>,
 ) -> Result<Vec<PurchaseOrder>, Problem> {
     let (mut found, mut closed) = (Vec::new(), Vec::new());
     for head in open::newest(orders, member, None) {
         let head = head?;
-        if head.buyer != member {
+        if head.buyer != buyer {
             continue;
         }
         let order = Order::load(orders, head)?;

@@ -38,7 +38,8 @@ pub fn incoming(node: &Node, member: MemberId) -> Result<ShippedBatches, Problem
     underway(node, member, true)
 }
 
-/// Like [`incoming`]. Without `with_serials`, it skips the orders that have no counted goods.
+/// Like [`incoming`]. Without `with_serials`, it skips the orders that have no counted goods, and adds the
+/// batches that both parties count.
 pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Result<ShippedBatches, Problem> {
     let orders = &Orders::read(node)?;
     let mut all = ShippedBatches::default();
@@ -54,8 +55,9 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
         let found = describe(orders, &order, &tally, &sum_flows(orders, &tally)?)?;
         all.is_outdated |= found.is_outdated;
         all.disputes.extend(found.disputes);
-        all.batches
-            .extend(found.batches.into_iter().filter(|it| if is_buyer { it.in_transit > 0 } else { it.returning > 0 }));
+        let is_twice = |it: &ShippedBatch| !with_serials && !found.is_outdated && it.counted_twice > 0;
+        let is_incoming = |it: &ShippedBatch| if is_buyer { it.in_transit > 0 } else { it.returning > 0 };
+        all.batches.extend(found.batches.into_iter().filter(|it| is_incoming(it) || is_twice(it)));
         if !view::is_open(view::describe_tally(orders, &order, &tally)?.status) {
             closed.extend(open::ClosedOrder::new(orders, order.head, &tally)?);
         }
@@ -137,6 +139,7 @@ fn describe(orders: &Orders, order: &Order, tally: &Tally, flows: &FlowsByBatch)
             returning: if *has_serials { returning } else { returning.min(total.counted_returning).max(it.not_back()) },
             returning_units: opened.and_then(|it| u64::try_from(it.loose).ok()).filter(|units| *units > 0),
             taken_back: it.taken_back,
+            counted_twice: it.unannounced().min(total.counted_not_back.min(0).unsigned_abs()),
             lot: it.lot.clone(),
         }));
     }

@@ -123,10 +123,11 @@ impl Tally {
         dispensed(index, self.packs.keys().chain(&self.returned))
     }
 
-    /// Returns true if a return or a counted shipment has not arrived.
+    /// Returns true if a return or a counted shipment has not arrived, or a return has arrived that was never sent.
     pub(super) fn has_goods_underway(&self, index: &LedgerIndex<'_>, buyer: MemberId) -> Result<bool, Problem> {
         let mut counts = self.progress(index, buyer, &|_| true)?.into_values();
-        Ok(!self.returning.is_empty() || counts.any(|it| it.counted_in_transit > 0 || it.counted_returning > 0))
+        Ok(!self.returning.is_empty()
+            || counts.any(|it| it.counted_in_transit > 0 || it.counted_returning > 0 || it.counted_not_back < 0))
     }
 
     fn count(
