@@ -599,6 +599,41 @@ async fn both_parties_are_warned_if_a_delivery_lacks_its_open_order() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_despatch_advice_silences_the_warnings_only_if_it_follows_the_order() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 20 }]);
+    let order = json!({ "number": "PO-1", "supplier": { "member": HOSPITAL }, "lines": lines });
+    let order = buyer.post("/v1/purchase-orders", order).await["id"].take();
+    for (step, code) in codes[..4].iter().enumerate() {
+        let (has_order, is_advised_first) = (step & 1 == 1, step & 2 == 2);
+        let trade = format!("{:064x}", step + 1);
+        let follows = if has_order { order.clone() } else { Value::Null };
+        let advice = json!({
+            "step": "despatch-advice", "counterparty": OTHER_HOSPITAL, "trade": trade, "follows": follows,
+            "document": { "codes": [code] },
+        });
+        let mut path = format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}&trade={trade}");
+        if is_advised_first {
+            seller.post("/v1/orders", advice.clone()).await;
+        } else if has_order {
+            path += "&order=PO-1";
+        }
+        let shipped = seller.send(&path, &json!([code])).await;
+        if !is_advised_first {
+            seller.post("/v1/orders", advice).await;
+        }
+        let preview = buyer.post("/v1/goods-in/preview", json!({ "lines": [{ "code": code }] })).await;
+        assert_eq!(preview["open_orders"], if has_order { json!([]) } else { json!(["PO-1"]) }, "step {step}");
+        let received = buyer.send(&format!("/v1/packs/receive?trade={trade}"), &json!([code])).await;
+        assert!(shipped.status.is_success() && received.status.is_success(), "step {step}");
+        let expected = if has_order { ["", ""] } else { ["shipped-without-order", "open-order"] };
+        assert_eq!([warnings(&shipped), warnings(&received)], expected, "step {step}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_return_that_misses_its_order_warns_the_buyer_and_is_a_task_once_taken_back() {
     let node = region().await;
     let [seller, buyer] = order_counted(&node).await;

@@ -6,8 +6,9 @@ import { withDemo } from "../demo.js";
 import { assertAbsent, expect } from "../expect.js";
 import { asked, checked } from "../staff.js";
 import { supplierOf } from "../supplier.js";
-import { checkScreen, click, fill, openConsole, row, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, openConsole, row, scan, shows } from "./driver.js";
 import { gs1 } from "./hospital_setup.js";
+import { confirm } from "./people.js";
 
 let node, browser, seller, buyer;
 withDemo(async (here) => {
@@ -84,6 +85,52 @@ test("a buyer who has booked another batch than was shipped gets a task", async 
   const regulator = await openConsole(t, browser, node, "regulator", { path: `/recalls/1%3A${product}/A1` });
   await shows(regulator, "Stock under batch B2 may be these goods");
   await checkScreen(regulator, "recall-disputed");
+});
+
+test("seller and buyer are told of the open order that a shipment has missed", async (t) => {
+  const product = checked("0690123400045");
+  const code = gs1(product, "S1", "BOX1");
+  await asked(node, "/v1/goods-in", { lines: [{ code, medicine: { name_en: "Shipol", pack_size: "1 bag" } }] }, seller);
+  const order = { number: "PO-MISSED", supplier: { member: 7 }, lines: [{ product, quantity: 1 }] };
+  await asked(node, "/v1/purchase-orders", order, buyer);
+  const page = await openConsole(t, browser, node, seller, { path: "/ship" });
+  await scan(page, code);
+  await shows(page, "1 scanned");
+  await click(page, "Ship");
+  await choose(page, "Recipient", "North Shore Hospital", "North Shore Hospital");
+  await confirm(page, "Ship");
+  await shows(page, "The recipient has an open order");
+  await shows(page, "Shipment · 1 done");
+  await checkScreen(page, "shipped-without-order");
+  const receiving = await openConsole(t, browser, node, "pharmacist", { path: "/receive" });
+  await scan(receiving, code);
+  await shows(receiving, "PO-MISSED");
+  await checkScreen(receiving, "received-without-order");
+  await click(receiving, "Use this order");
+  await receiving.getByRole("button", { name: "Use this order" }).waitFor({ state: "hidden" });
+  await click(receiving, "Receive");
+  await click(receiving, "Confirm receipt");
+  await shows(receiving, "Delivery received");
+  for (const party of [seller, buyer]) {
+    assert.equal((await asked(node, "/v1/purchase-orders/PO-MISSED", undefined, party)).status, "delivered");
+  }
+});
+
+test("a return without its order warns, and is a task once the seller has taken it back", async (t) => {
+  const line = await deliver("PO-TWICE", "0690123400046", "A1");
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock/return" });
+  await choose(page, "Add a batch", "Medicine PO-TWICE", "Medicine PO-TWICE");
+  await click(page, "Choose the supplier");
+  await page.getByText("Not on the ledger", { exact: true }).click();
+  await fill(page, { "Supplier's name": "Another spelling" });
+  await choose(page, "Reason", "Wrong goods");
+  await click(page, "Return");
+  await shows(page, "does not learn of a return without an order");
+  const taken = { order: "PO-TWICE", confirmed: true, lines: [{ ...line, quantity: 1 }] };
+  await asked(node, "/v1/stock/customer-return", taken, seller);
+  const tasks = await openConsole(t, browser, node, "pharmacist", { path: "/stock?tab=tasks" });
+  await shows(tasks, "The seller of order PO-TWICE has taken back packs");
+  await checkScreen(tasks, "counted-twice");
 });
 
 test("a pharmacist converts scanned boxes to their corrected pack size", async (t) => {

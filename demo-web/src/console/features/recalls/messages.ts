@@ -214,8 +214,8 @@ export const MESSAGES = defineMessages({
     "收货单位有包含刚才所发药品的未完成订单。如属该订单，请取消发货，在订单页面重新发货。",
   ],
   returnedWithoutOrder: [
-    "The goods that you have just returned came from a member, which does not learn of a return without an order. If it gets them back, reverse the entry and name the order. If they came without one, write them off instead.",
-    "刚才退货的药品来自成员单位，但未关联订单，对方不会收到退货信息。如退给该单位，请冲红后填写订单重新退货；无订单到货的请改为报损。",
+    "The goods that you have just returned came from a member, which does not learn of a return without an order. If it gets them back, reverse the entry and choose that member as the supplier. If they came without one, write them off instead.",
+    "刚才退货的药品来自成员单位，但未关联订单，对方不会收到退货信息。如退给该单位，请冲红后选择该成员单位重新退货；无订单到货的请改为报损。",
   ],
   movedUnidentified: [
     "The goods that you just booked may be a recalled medicine under another name. Check the stock tasks before you hand them over.",

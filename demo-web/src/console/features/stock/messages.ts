@@ -236,12 +236,12 @@ export const TASK_MESSAGES = defineMessages({
   ],
   "counted-twice": ["Packs counted twice", "双方重复记账"],
   "counted-twice.task": [
-    "The seller of order {other} has taken back packs that the buyer still counts",
-    "订单 {other} 的供货单位已收回药品，购货单位尚未退货",
+    "The seller of order {other} has taken back packs that the buyer has not returned on it",
+    "订单 {other} 的供货单位已收回药品，购货单位尚未按该订单退货",
   ],
   "counted-twice.advice": [
-    "Count the boxes. Then the buyer enters the return on this order, or the seller reverses its entry.",
-    "请清点实物，由购货单位按该订单办理退货，或由供货单位将销后退回记录冲红。",
+    "Count the boxes. Then the buyer enters the return on this order, or the seller reverses its entry. A return that lacks the order must be reversed first.",
+    "请清点实物，由购货单位按该订单办理退货，或由供货单位将销后退回记录冲红。已退货但未关联订单的，须先冲红。",
   ],
   "receipt-without-order": ["Receipt without its order", "入库单未关联订单"],
   "receipt-without-order.task": [

@@ -82,7 +82,11 @@ pub(crate) async fn act<P: OwnParams>(
         let moved =
             scans.iter().zip(&done.left_out).filter(|(_, refusal)| refusal.is_none()).map(|(scan, _)| scan.as_str());
         let outage = if is_handover { handover::outage_warning(&app.node) } else { None };
-        let unnamed = block_in_place(|| service::order_warning(&app.node, member, kind, &done));
+        let unnamed = if order.is_none() {
+            block_in_place(|| service::order_warning(&app.node, member, kind, &done))
+        } else {
+            None
+        };
         let mut found = Vec::from_iter([warning, gap, outage, unnamed].into_iter().flatten());
         found.extend(block_in_place(|| handover::scan_warnings(&app.node, member, moved)));
         return Ok(warnings::attach(build_response(&context, kind, done, order), found));

@@ -126,17 +126,13 @@ pub fn custody_warning(node: &Node, kind: EventKind, done: &ActionResult) -> Opt
     items::affected_by(&history::act_at(&index, receipt.index).ok()?).iter().any(has_gap).then_some(Warning::CustodyGap)
 }
 
-/// Warns if a shipment or a receipt names no order, although one expects its goods. A failed read is no error.
+/// Warns if an order expects the goods of a shipment or a receipt whose request named none. A failed read is no error.
 pub fn order_warning(node: &Node, member: MemberId, kind: EventKind, done: &ActionResult) -> Option<Warning> {
     let (number::SHIP | number::RECEIVE, Some(SubmitStatus::Accepted(receipt))) = (kind, &done.acted) else {
         return None;
     };
     let act = history::act_at(&LedgerIndex::new(&node.view()), receipt.index).ok()?;
-    let warning = match &act {
-        Act::Ship(fields) if fields.trade.is_none() => Warning::ShippedWithoutOrder,
-        Act::Receive(fields) if fields.trade.is_none() => Warning::OpenOrder,
-        _ => return None,
-    };
+    let warning = if kind == number::SHIP { Warning::ShippedWithoutOrder } else { Warning::OpenOrder };
     (!unordered::open_orders(node, member, items::affected_by(&act)).ok()?.is_empty()).then_some(warning)
 }
 

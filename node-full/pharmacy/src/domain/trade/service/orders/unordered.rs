@@ -26,7 +26,7 @@ pub(crate) fn received_on_order(
     let mut found = HashMap::new();
     let shipment = reader.event(at)?;
     let Act::Ship(ship) = &shipment.body.act else { return Ok(found) };
-    if ship.trade.map_or(Ok(None), |step| orders.id_of(step))?.is_some()
+    if has_order(orders, ship.trade)?
         || ship.consignee == shipment.member
         || orders.newest(shipment.member, None).next().transpose()?.is_none()
     {
@@ -70,7 +70,7 @@ pub(crate) fn open_orders(node: &Node, member: MemberId, items: Vec<CanonicalIte
     for (at, items) in shipped {
         let shipment = reader.event(at)?;
         let Act::Ship(ship) = &shipment.body.act else { continue };
-        if ship.trade.is_none() {
+        if !has_order(orders, ship.trade)? {
             let products = BTreeSet::from_iter(history::packs_at(index, items, at)?.into_iter().map(|it| it.product));
             let parties = [member, ship.consignee];
             let is_seller = |order: &Order| Ok(order.head.seller == Some(shipment.member));
@@ -78,4 +78,9 @@ pub(crate) fn open_orders(node: &Node, member: MemberId, items: Vec<CanonicalIte
         }
     }
     Ok(found)
+}
+
+/// Returns true if a movement's trade step belongs to an order. A despatch advice can stand alone.
+fn has_order(orders: &Orders, step: Option<TradeId>) -> Result<bool, Problem> {
+    Ok(step.map_or(Ok(None), |step| orders.id_of(step))?.is_some())
 }
