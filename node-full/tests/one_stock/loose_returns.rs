@@ -210,6 +210,27 @@ async fn a_credited_return_that_never_happened_is_billed_again() {
     }
     seller.refusal("/v1/orders/PO-1/credit-notes", json!({ "number": "Early" })).await;
     assert_eq!([invoice("I-2").await["total"].take(), credit(seller, "PO-1").await], ["8.00", "3.20"]);
+    buyer.post("/v1/stock/return", goods("A1", 1)).await;
+    seller.post(TAKE_BACK, goods("A1", 1)).await;
+    assert_eq!(credit(seller, "PO-1").await, "8.00");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_credit_note_for_returns_leaves_other_excess_on_the_invoices() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "8", json!(codes[..2])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
+    let billed =
+        |number: &str, packs: u32| json!({ "number": number, "lines": [{ "product": gtin(1), "quantity": packs }] });
+    seller.post("/v1/orders/PO-8/invoices", billed("I-1", 7)).await;
+    buyer.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 2 }])).await;
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!(codes[..2])).await;
+    assert_eq!(credit(seller, "PO-8").await, "6.40");
+    seller.post("/v1/packs/receive", json!([codes[1]])).await;
+    seller.post("/v1/orders/PO-8/credit-notes", billed("Excess", 3)).await;
+    assert_eq!(credit(seller, "PO-8").await, "8.00");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -168,6 +168,58 @@ async fn crediting_the_wrong_invoices_leaves_the_right_one() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn each_return_is_credited_once_also_if_the_order_was_billed_in_advance() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    let mut notes = [0; 2];
+    for round in 0..5 {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let [invoices, credits] = ["invoices", "credit-notes"].map(|it| format!("/v1/orders/PO-1/{it}"));
+        let lines = |packs: u32| json!([{ "product": gtin(1), "quantity": packs }]);
+        seller.post(&invoices, json!({ "number": "I", "lines": lines(10) })).await;
+        let [mut unshipped, mut kept, mut due] = [10, 0, 0];
+        for step in 0..16 {
+            let (packs, number) = (1 + rng.below(2) as u32, format!("N{step}"));
+            match rng.below(8) {
+                0 | 1 if unshipped >= packs => {
+                    seller.post(SHIP, goods("A1", packs)).await;
+                    buyer.post("/v1/goods-in", with(goods("A1", packs), "delivery_note", number)).await;
+                    [unshipped, kept] = [unshipped - packs, kept + packs];
+                }
+                2 if unshipped >= packs => {
+                    seller.post(SHIP, goods("A1", packs)).await;
+                    seller.post(TAKE_BACK, goods("A1", packs)).await;
+                    [unshipped, due] = [unshipped - packs, due + packs];
+                }
+                3 | 4 if kept >= packs => {
+                    buyer.post("/v1/stock/return", goods("A1", packs)).await;
+                    seller.post(TAKE_BACK, goods("A1", packs)).await;
+                    [kept, due] = [kept - packs, due + packs];
+                }
+                5 if due >= packs => {
+                    seller.post(&credits, json!({ "number": number, "lines": lines(packs) })).await;
+                    due -= packs;
+                    notes[0] += 1;
+                }
+                6 if due > 0 => {
+                    seller.post(&credits, json!({ "number": number })).await;
+                    due = 0;
+                    notes[1] += 1;
+                }
+                6 => assert_eq!(seller.refusal(&credits, json!({ "number": number })).await, "request.order.step"),
+                7 => drop(seller.post(&invoices, json!({ "number": number, "lines": lines(packs) })).await),
+                _ => continue,
+            }
+            for staff in [seller, buyer] {
+                let expected = json!((due > 0).then(|| format!("{}.00", 8 * due)));
+                assert_eq!(staff.get(&credits).await["due"]["total"], expected, "{round} {step}");
+            }
+        }
+    }
+    assert!(!notes.contains(&0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn both_parties_see_what_is_on_the_road_in_each_direction() {
     let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
     let mut after_refusal = 0;

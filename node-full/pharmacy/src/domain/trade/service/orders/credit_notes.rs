@@ -7,6 +7,7 @@
 
 use super::{
     Order, OrderRole,
+    credited_returns::{self, PacksByProduct},
     deduction::{self, Deduction},
     find,
     index::Orders,
@@ -17,7 +18,7 @@ use super::{
     view,
 };
 use crate::domain::trade::types::orders::{
-    CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine, UnbilledUnits,
+    CreditNote, CreditNoteList, DueCredit, NewInvoice, NewOrderLine, OrderLine, UnbilledUnits,
 };
 use medproof_basics::{code::Code, keyring::to_hex};
 use medproof_core::identity::MemberId;
@@ -28,7 +29,7 @@ use medproof_platform::{
 };
 use medproof_rules::body::TradeId;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// Issues a credit note as the seller of the order with this number or ID.
 pub async fn create(
@@ -82,10 +83,11 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
     if credit.is_empty() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.credit-nothing"));
     }
-    let Credit { lines, deductions, cancels, .. } = credit;
+    let Credit { lines, deductions, cancels, credited, .. } = credit;
     let cancels = cancels.map(|id| to_hex(&id.0));
     Ok(json!({
         CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions, CANCELS: cancels,
+        credited_returns::FIELD: credited,
     }))
 }
 
@@ -97,6 +99,11 @@ struct Credit<'a> {
     open: Vec<Invoice>,
     /// The deductions of earlier notes that are still in force, by product.
     earlier: BTreeMap<String, Deduction>,
+    /// The order's lines, in which a return counts as received until it has arrived.
+    progress: Vec<OrderLine>,
+    returns: BTreeMap<String, Unreturned>,
+    /// The returned packs that are credited, including those of this note.
+    credited: PacksByProduct,
     lines: Vec<NewOrderLine>,
     deductions: Vec<Deduction>,
     /// The units that did not come back with their packs, and that no deduction covers.
@@ -114,11 +121,20 @@ impl<'a> Credit<'a> {
             earlier.insert(product_key_text(&orders.index(), order.head.buyer, &deduction.product)?, deduction);
         }
         earlier.retain(|_, it| it.after > 0);
+        let tally = Tally::of(orders, order)?;
+        let returns = unreturned::of_order(&orders.index(), &tally, order.head.buyer)?;
+        let mut progress = view::lines(&orders.index(), order, &tally)?;
+        for line in &mut progress {
+            line.received += returns.get(&line.product).map_or(0, |it| it.packs);
+        }
         Ok(Self {
             orders,
             order,
             open,
             earlier,
+            progress,
+            credited: credited_returns::current(orders, order, &returns)?,
+            returns,
             lines: Vec::new(),
             deductions: Vec::new(),
             unbilled: Vec::new(),
@@ -130,24 +146,26 @@ impl<'a> Credit<'a> {
         self.lines.is_empty() && self.deductions.is_empty()
     }
 
+    /// Lists the packs that have come back, and are still billed. Other packs that are billed may be yet to be shipped.
+    fn due_packs(&self) -> Vec<NewOrderLine> {
+        let limited = |line: NewOrderLine| {
+            let credited = self.credited.get(&line.product).copied().unwrap_or(0);
+            let packs = self.returns.get(&line.product)?.arrived.saturating_sub(credited);
+            let quantity = NonZeroU32::new(u32::try_from(packs).unwrap_or(u32::MAX))?.min(line.quantity);
+            Some(NewOrderLine { quantity, ..line })
+        };
+        invoices::differences(&self.progress, &self.open, -1).into_iter().filter_map(limited).collect()
+    }
+
     /// Credits the invoiced goods that the seller has got back, down to single units.
     fn for_returns(mut self) -> Result<Self, Problem> {
-        let index = &self.orders.index();
-        let tally = Tally::of(self.orders, self.order)?;
-        let mut unreturned = unreturned::of_order(index, &tally, self.order.head.buyer)?;
-        let mut progress = view::lines(index, self.order, &tally)?;
-        for line in &mut progress {
-            line.received += unreturned.get(&line.product).map_or(0, |it| it.packs);
-        }
-        let excess = invoices::differences(&progress, &self.open, -1);
-        if progress.iter().all(|line| line.returned == 0) {
-            self.find_cancelled(&excess);
-        }
-        for line in excess {
+        for line in self.due_packs() {
             self.take(&line)?;
+            *self.credited.entry(line.product).or_default() += u64::from(line.quantity.get());
         }
+        let mut unreturned = std::mem::take(&mut self.returns);
         // Like returned packs, returned units wait until the packs that the buyer has are billed.
-        for line in invoices::differences(&progress, &self.open, 1) {
+        for line in invoices::differences(&self.progress, &self.open, 1) {
             unreturned.remove(&line.product);
         }
         for (product, goods) in unreturned {
@@ -177,6 +195,14 @@ impl<'a> Credit<'a> {
     fn for_lines(mut self, mut lines: Vec<NewOrderLine>) -> Result<Self, Problem> {
         for line in &mut lines {
             line.product = product_key_text(&self.orders.index(), self.order.head.buyer, &line.product)?;
+        }
+        // More packs than are due correct an invoice, and leave the returns to another note.
+        for due in self.due_packs() {
+            let packs =
+                lines.iter().filter(|it| it.product == due.product).map(|it| u64::from(it.quantity.get())).sum();
+            if (1..=u64::from(due.quantity.get())).contains(&packs) {
+                *self.credited.entry(due.product).or_default() += packs;
+            }
         }
         self.find_cancelled(&lines);
         for line in lines {

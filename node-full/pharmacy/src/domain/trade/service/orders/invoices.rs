@@ -1,7 +1,7 @@
 //! Invoices. An invoice is a `sale` step by the seller that follows an order, and whose document has a `number`.
 
 use super::{
-    Order, OrderRole,
+    Order, OrderRole, credited_returns,
     deduction::{self, Deduction},
     document::{self, OrderDocument, total},
     find,
@@ -55,7 +55,7 @@ pub async fn create(
     name: &str,
     new: &NewInvoice,
 ) -> Result<OrderInvoice, Problem> {
-    let invoice = issue(submitter, call, (name, INVOICE), |orders, order| Ok(json!(document(orders, order, new)?)));
+    let invoice = issue(submitter, call, (name, INVOICE), |orders, order| document(orders, order, new));
     describe(invoice.await?).ok_or_else(|| Problem::new(Code::NodeIndex))
 }
 
@@ -187,7 +187,7 @@ pub(super) fn describe(invoice: Invoice) -> Option<OrderInvoice> {
 }
 
 /// Validates a new invoice, and fills in what it leaves to the order.
-fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDocument, Problem> {
+fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, Problem> {
     let progress = view::describe(orders, order)?;
     let earlier = net(orders, &order.head)?;
     require_documents(order, &earlier)?;
@@ -206,7 +206,11 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<OrderDoc
         let product = product_key_text(&orders.index(), order.head.buyer, &line.product)?;
         line.price = prices.get(&product).cloned().flatten();
     }
-    Ok(OrderDocument { number, currency: progress.currency, delivery_date: None, lines })
+    let mut document = json!(OrderDocument { number, currency: progress.currency, delivery_date: None, lines });
+    if let Some((fields, totals)) = document.as_object_mut().zip(credited_returns::lowered(orders, order)?) {
+        fields.insert(credited_returns::FIELD.into(), json!(totals));
+    }
+    Ok(document)
 }
 
 /// Fails unless this node can read the order and all its invoices.

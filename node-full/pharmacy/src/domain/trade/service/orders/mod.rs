@@ -5,6 +5,7 @@
 
 mod compare;
 pub mod credit_notes;
+mod credited_returns;
 mod deduction;
 pub(crate) mod disputes;
 mod document;

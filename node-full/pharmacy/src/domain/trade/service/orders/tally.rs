@@ -70,6 +70,8 @@ pub(super) struct Progress {
     pub(super) counted_returning: u64,
     /// The same, without the loose units that only fill up an opened pack. Negative if the seller has taken back more.
     pub(super) counted_not_back: i64,
+    /// The counted packs that the seller has taken back without a return, such as those refused at the door.
+    pub(super) only_taken_back: u64,
     /// The packs that came on the ledger and went back by count, because patients had returned them.
     returned_by_count: u64,
     /// The opened packs that went back in two parts, on the ledger and by count. `returned` has each once.
@@ -273,6 +275,7 @@ impl Tally {
             // Goods that the buyer has refused at the door come back without a return.
             let refused = refused.min(sent.saturating_sub(it.received + it.returned));
             let [sent, taken_back] = [sent - refused, taken_back - refused];
+            it.only_taken_back = refused + taken_back.saturating_sub(it.returned);
             it.counted_in_transit = sent.cast_signed() - (it.received + it.returned.max(taken_back)).cast_signed();
             it.in_transit = it.counted_in_transit.max(0).unsigned_abs();
             it.counted_not_back = it.returned.min(sent).cast_signed() - taken_back.cast_signed();

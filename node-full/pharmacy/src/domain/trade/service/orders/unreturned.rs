@@ -13,7 +13,9 @@ use std::{collections::BTreeMap, num::NonZeroU32};
 pub(super) struct Unreturned {
     /// The packs of which nothing has arrived.
     pub(super) packs: u64,
-    /// The base units that the other packs lack.
+    /// The packs that the seller has got back, whole or in part.
+    pub(super) arrived: u64,
+    /// The base units that the arrived packs lack.
     units: u64,
     /// The units of a full pack, or 1 if no pack is opened.
     pub(super) size: NonZeroU32,
@@ -57,7 +59,8 @@ pub(super) fn of_order(
         let off_ledger = if tally.bookings.is_empty() { taken_back } else { sent };
         let units = (on_ledger + off_ledger).saturating_sub(progress.rejoined * full) + underway;
         let packs = (units / full).min(underway.div_ceil(full));
-        found.insert(product_text(&key), Unreturned { packs, units: units - packs * full, size });
+        let arrived = (progress.returned + progress.only_taken_back).saturating_sub(packs);
+        found.insert(product_text(&key), Unreturned { packs, arrived, units: units - packs * full, size });
     }
     Ok(found)
 }
