@@ -53,6 +53,10 @@ fn install() -> Result<InstallOutcome> {
     }
     apt_install(&["debootstrap"])?;
     let system = chroot_dir();
+    // debootstrap removes its own folder last, and cannot resume.
+    if system.join("debootstrap").exists() {
+        std::fs::remove_dir_all(&system)?;
+    }
     if !system.join("etc/debian_version").exists() {
         let mut base = command::program("debootstrap");
         base.args(["--variant=minbase", "--include=ca-certificates", RELEASE]).arg(&system);
