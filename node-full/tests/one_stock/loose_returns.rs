@@ -216,6 +216,37 @@ async fn a_credited_return_that_never_happened_is_billed_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_return_is_credited_again_after_its_pack_is_billed_again() {
+    // Each step is a route with its packs and their price, or without them for the default.
+    let [bill, refund] = ["invoices", "credit-notes"];
+    let wrong = [(bill, 10, "80"), (refund, 0, "")];
+    let stories = [
+        [&wrong[..], &[(refund, 9, "80"), (bill, 10, "8")]].concat(),
+        [&wrong[..], &[(refund, 9, "80"), (bill, 0, ""), (bill, 1, "8")]].concat(),
+        [&wrong[..], &[(bill, 10, "8"), (refund, 9, "80")]].concat(),
+        vec![(bill, 10, "8"), (refund, 1, "8"), (bill, 1, "8")],
+    ];
+    for (count, total) in [(6, "4.80"), (10, "8.00")] {
+        // A full pack that was credited by hand leaves nothing to charge for.
+        for steps in &stories[..if count == 10 { 3 } else { 4 }] {
+            let node = region().await;
+            let [seller, buyer] = order_counted(&node).await;
+            seller.post(SHIP, goods("A1", 10)).await;
+            buyer.post("/v1/goods-in", goods("A1", 10)).await;
+            buyer.post("/v1/stock/return", loose(count)).await;
+            seller.post(TAKE_BACK, loose(count)).await;
+            for (step, (route, packs, price)) in steps.iter().enumerate() {
+                let lines = (*packs > 0).then(|| json!([{ "product": gtin(1), "quantity": packs, "price": price }]));
+                let document = json!({ "number": format!("N{step}"), "lines": lines });
+                seller.post(&format!("/v1/orders/PO-1/{route}"), document).await;
+            }
+            assert_eq!(credit(seller, "PO-1").await, total, "{steps:?}");
+            assert_eq!(buyer.get("/v1/orders/PO-1/credit-notes").await["unbilled"], json!([]), "{steps:?}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_credit_note_for_returns_leaves_other_excess_on_the_invoices() {
     let node = region().await;
     let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));

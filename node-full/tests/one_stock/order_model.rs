@@ -170,17 +170,17 @@ async fn crediting_the_wrong_invoices_leaves_the_right_one() {
 #[tokio::test(flavor = "multi_thread")]
 async fn each_return_is_credited_once_also_if_the_order_was_billed_in_advance() {
     let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
-    let mut notes = [0; 2];
+    let mut notes = [0; 3];
     for round in 0..5 {
         let node = region().await;
         let [seller, buyer] = order_counted(&node).await;
         let [invoices, credits] = ["invoices", "credit-notes"].map(|it| format!("/v1/orders/PO-1/{it}"));
         let lines = |packs: u32| json!([{ "product": gtin(1), "quantity": packs }]);
         seller.post(&invoices, json!({ "number": "I", "lines": lines(10) })).await;
-        let [mut unshipped, mut kept, mut due] = [10, 0, 0];
-        for step in 0..16 {
+        let [mut unshipped, mut kept, mut due, mut billed, mut credited] = [10, 0, 0, 10, 0];
+        for step in 0..24 {
             let (packs, number) = (1 + rng.below(2) as u32, format!("N{step}"));
-            match rng.below(8) {
+            match rng.below(9) {
                 0 | 1 if unshipped >= packs => {
                     seller.post(SHIP, goods("A1", packs)).await;
                     buyer.post("/v1/goods-in", with(goods("A1", packs), "delivery_note", number)).await;
@@ -198,16 +198,25 @@ async fn each_return_is_credited_once_also_if_the_order_was_billed_in_advance() 
                 }
                 5 if due >= packs => {
                     seller.post(&credits, json!({ "number": number, "lines": lines(packs) })).await;
-                    due -= packs;
+                    [due, credited] = [due - packs, credited + packs];
                     notes[0] += 1;
                 }
                 6 if due > 0 => {
                     seller.post(&credits, json!({ "number": number })).await;
-                    due = 0;
+                    [due, credited] = [0, credited + due];
                     notes[1] += 1;
                 }
                 6 => assert_eq!(seller.refusal(&credits, json!({ "number": number })).await, "request.order.step"),
-                7 => drop(seller.post(&invoices, json!({ "number": number, "lines": lines(packs) })).await),
+                7 => {
+                    seller.post(&invoices, json!({ "number": number, "lines": lines(packs) })).await;
+                    billed += packs;
+                }
+                8 if credited > 0 && billed > credited + due => {
+                    seller.post(&credits, json!({ "number": number, "lines": lines(billed - credited) })).await;
+                    seller.post(&invoices, json!({ "number": format!("R{step}"), "lines": lines(billed) })).await;
+                    [due, credited] = [due + credited, 0];
+                    notes[2] += 1;
+                }
                 _ => continue,
             }
             for staff in [seller, buyer] {

@@ -29,7 +29,10 @@ use medproof_platform::{
 };
 use medproof_rules::body::TradeId;
 use serde_json::{Value, json};
-use std::{collections::BTreeMap, num::NonZeroU32};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    num::NonZeroU32,
+};
 
 /// Issues a credit note as the seller of the order with this number or ID.
 pub async fn create(
@@ -115,12 +118,6 @@ impl<'a> Credit<'a> {
     fn new(orders: &'a Orders, order: &'a Order) -> Result<Self, Problem> {
         let open = invoices::net(orders, &order.head)?;
         invoices::require_documents(order, &open)?;
-        let notes = invoices::read(orders, &order.head, CREDIT_NOTE)?.into_iter();
-        let mut earlier = BTreeMap::new();
-        for deduction in notes.filter_map(|it| it.deductions).flatten() {
-            earlier.insert(product_key_text(&orders.index(), order.head.buyer, &deduction.product)?, deduction);
-        }
-        earlier.retain(|_, it| it.after > 0);
         let tally = Tally::of(orders, order)?;
         let returns = unreturned::of_order(&orders.index(), &tally, order.head.buyer)?;
         let mut progress = view::lines(&orders.index(), order, &tally)?;
@@ -131,7 +128,7 @@ impl<'a> Credit<'a> {
             orders,
             order,
             open,
-            earlier,
+            earlier: deduction::in_force(orders, order)?,
             progress,
             credited: credited_returns::current(orders, order, &returns)?,
             returns,
@@ -170,9 +167,7 @@ impl<'a> Credit<'a> {
         }
         for (product, goods) in unreturned {
             let change = self.deduct(&product, goods);
-            let last = change.as_ref().or(self.earlier.get(&product));
-            let units = goods.units_in(last.map_or(goods.size, |it| it.pack_size));
-            let units = units.saturating_sub(last.map_or(0, |it| it.after.into()));
+            let (units, _) = goods.unbilled(change.as_ref().or(self.earlier.get(&product)));
             self.unbilled.extend((units > 0).then_some(UnbilledUnits { product, units }));
             self.deductions.extend(change);
         }
@@ -191,27 +186,37 @@ impl<'a> Credit<'a> {
         last.changed_to(goods.units_in(last.pack_size).min(limit))
     }
 
-    /// Credits whole packs. A line that cancels everything billed at its price also ends the deduction at that price.
+    /// Credits whole packs. A line that cancels everything billed at its price also ends the deduction at that price,
+    /// and the credits for returns, because the next invoice starts afresh.
     fn for_lines(mut self, mut lines: Vec<NewOrderLine>) -> Result<Self, Problem> {
         for line in &mut lines {
             line.product = product_key_text(&self.orders.index(), self.order.head.buyer, &line.product)?;
         }
+        let notes = invoices::read(self.orders, &self.order.head, CREDIT_NOTE)?;
+        let mut returned = Vec::new();
         // More packs than are due correct an invoice, and leave the returns to another note.
         for due in self.due_packs() {
             let packs =
                 lines.iter().filter(|it| it.product == due.product).map(|it| u64::from(it.quantity.get())).sum();
             if (1..=u64::from(due.quantity.get())).contains(&packs) {
-                *self.credited.entry(due.product).or_default() += packs;
+                *self.credited.entry(due.product.clone()).or_default() += packs;
+                returned.push(due.product);
             }
         }
         self.find_cancelled(&lines);
         for line in lines {
             self.take(&line)?;
             let price = invoices::price_of(&line);
-            let mut billed = self.open.iter().flat_map(|it| it.lines.iter().flatten());
-            let is_cancelled = !billed.any(|it| it.product == line.product && invoices::price_of(it) == price);
+            let is_cancelled = packs_at(&self.open, &line.product, price) == 0;
             let earlier = self.earlier.get(&line.product).filter(|it| price.is_some() && it.exact_price() == price);
             self.deductions.extend(earlier.filter(|_| is_cancelled).and_then(|it| it.changed_to(0)));
+        }
+        let corrected = self.lines.iter().filter(|it| !returned.contains(&it.product));
+        for (product, price) in BTreeSet::from_iter(corrected.map(|it| (&it.product, invoices::price_of(it)))) {
+            if let Some(credited) = self.credited.get_mut(product).filter(|_| packs_at(&self.open, product, price) == 0)
+            {
+                *credited = credited.saturating_sub(packs_at(&notes, product, price));
+            }
         }
         Ok(self)
     }
@@ -235,4 +240,13 @@ impl<'a> Credit<'a> {
         self.lines.extend(taken);
         Ok(())
     }
+}
+
+/// Counts the packs of a product that the documents have at this price.
+fn packs_at(documents: &[Invoice], product: &str, price: Option<i64>) -> u64 {
+    let lines = documents.iter().flat_map(|it| it.lines.iter().flatten());
+    lines
+        .filter(|it| it.product == product && invoices::price_of(it) == price)
+        .map(|it| u64::from(it.quantity.get()))
+        .sum()
 }

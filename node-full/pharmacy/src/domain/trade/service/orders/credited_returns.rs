@@ -1,10 +1,10 @@
 //! The number of returned packs that an order's credit notes cover, by product.
 //!
 //! The invoices alone do not tell an uncredited return from a pack that was billed before its shipment. So each credit note
-//! states the total so far, and an invoice lowers it if a credited return has been undone.
+//! states the total so far, and an invoice lowers it if it may bill a credited pack again.
 
 use super::{
-    Order,
+    Order, deduction,
     index::Orders,
     product_key_text,
     tally::Tally,
@@ -30,13 +30,24 @@ pub(super) fn current(
 }
 
 /// Returns the totals that a new invoice must state, if they have fallen.
+///
+/// They leave out undone returns, and opened packs that were credited in full, so that those can be billed in part.
 pub(super) fn lowered(orders: &Orders, order: &Order) -> Result<Option<PacksByProduct>, Problem> {
     let before = stated(orders, order)?;
     if before.is_empty() {
         return Ok(None);
     }
     let returns = unreturned::of_order(&orders.index(), &Tally::of(orders, order)?, order.head.buyer)?;
-    Ok(Some(current(orders, order, &returns)?).filter(|it| *it != before))
+    let deductions = deduction::in_force(orders, order)?;
+    let mut totals = before.clone();
+    for (product, packs) in &mut totals {
+        let settled = returns.get(product).map_or(0, |goods| {
+            let (units, size) = goods.unbilled(deductions.get(product));
+            goods.arrived.saturating_sub(units.div_ceil(size.get().into()))
+        });
+        *packs = settled.min(*packs);
+    }
+    Ok((totals != before).then_some(totals))
 }
 
 /// Reads the totals of the newest document that has any.

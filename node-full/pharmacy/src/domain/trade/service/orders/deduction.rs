@@ -1,12 +1,14 @@
 //! The part of a credited pack's price that the seller keeps, because the pack came back opened.
 
-use super::document::amount;
+use super::{Order, document::amount, index::Orders, product_key_text};
 use crate::domain::{
     money::{Money, UnitValue, format_amount},
     trade::types::orders::{LooseCredit, NewOrderLine},
 };
+use medproof_ledger::documents;
+use medproof_platform::api::problem::Problem;
 use serde::{Deserialize, Serialize};
-use std::num::NonZeroU32;
+use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// A credit note's change in the base units of a product that stay billed.
 ///
@@ -48,6 +50,19 @@ impl Deduction {
         let unit = UnitValue::of_pack(Money::parse(self.price.as_deref()?)?, self.pack_size.get().into(), currency);
         Some(unit.times(self.before.into()) - unit.times(self.after.into()))
     }
+}
+
+/// Reads the deductions of an order that are still in force, by product.
+pub(super) fn in_force(orders: &Orders, order: &Order) -> Result<BTreeMap<String, Deduction>, Problem> {
+    let mut found = BTreeMap::new();
+    for sale in &order.head.sales {
+        let field = documents::read(&orders.rows, &sale.commitment)?.and_then(|it| it.get(FIELD).cloned());
+        for deduction in field.and_then(|it| serde_json::from_value::<Vec<Deduction>>(it).ok()).unwrap_or_default() {
+            found.insert(product_key_text(&orders.index(), order.head.buyer, &deduction.product)?, deduction);
+        }
+    }
+    found.retain(|_, it| it.after > 0);
+    Ok(found)
 }
 
 /// Sums a credit note, if it has contents and each has a price.

@@ -1,7 +1,7 @@
 //! Finds the goods that an order counts as returned, but that its seller has not got: those that are still on their way back,
 //! and the units that opened packs lack.
 
-use super::{product_key, statement::Statement, tally::Tally};
+use super::{deduction::Deduction, product_key, statement::Statement, tally::Tally};
 use crate::domain::pack_history::HistoryReader;
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
@@ -34,6 +34,12 @@ impl Unreturned {
     /// Returns the lacking units as the same share of packs of another size.
     pub(super) fn units_in(self, size: NonZeroU32) -> u64 {
         convert(self.units, self.size, size)
+    }
+
+    /// Returns the lacking units that a deduction does not cover, and the size of their packs.
+    pub(super) fn unbilled(self, deduction: Option<&Deduction>) -> (u64, NonZeroU32) {
+        let (size, covered) = deduction.map_or((self.size, 0), |it| (it.pack_size, it.after));
+        (self.units_in(size).saturating_sub(covered.into()), size)
     }
 }
 
