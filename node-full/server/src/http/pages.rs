@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 use std::{
     collections::HashMap,
     env, fs,
-    io::Read,
+    io::{self, Read},
     path::{Path, PathBuf},
     sync::OnceLock,
 };
@@ -23,7 +23,10 @@ pub struct StaticPages(HashMap<String, StaticFile>);
 
 #[derive(Debug)]
 struct StaticFile {
-    contents: Bytes,
+    /// The plain contents. An embedded file gets them on first use, because most clients accept gzip.
+    contents: OnceLock<Bytes>,
+    /// The gzipped form in the binary; empty for other files.
+    embedded: &'static [u8],
     /// The gzipped contents, computed on first request; `None` if that saves nothing.
     gzip: OnceLock<Option<Bytes>>,
     media_type: &'static str,
@@ -86,7 +89,8 @@ impl StaticPages {
     /// Returns the names and contents of the files directly in `folder`, which ends with a slash.
     pub(super) fn files_in(&self, folder: &str) -> Vec<(String, Bytes)> {
         let files = self.0.iter().filter_map(|(path, file)| Some((path.strip_prefix(folder)?, file)));
-        files.filter(|(name, _)| !name.contains('/')).map(|(name, file)| (name.into(), file.contents.clone())).collect()
+        let direct = files.filter(|(name, _)| !name.contains('/'));
+        direct.map(|(name, file)| (name.into(), file.contents().clone())).collect()
     }
 
     /// Adds or replaces a file.
@@ -103,7 +107,7 @@ impl StaticPages {
     pub(crate) fn add_setting(&mut self, name: &str, value: &str) {
         if let Some(start) = self.0.get_mut(START_PAGE) {
             let meta = format!("<meta name=\"medproof-{name}\" content=\"{value}\"></head>");
-            let page = String::from_utf8_lossy(&start.contents).replacen("</head>", &meta, 1);
+            let page = String::from_utf8_lossy(start.contents()).replacen("</head>", &meta, 1);
             *start = StaticFile::new(START_PAGE, page.into_bytes());
         }
     }
@@ -115,7 +119,7 @@ impl StaticPages {
         let file = if is_folder { self.0.get(&format!("{path}index.html")) } else { self.0.get(path) }?;
         let is_unmodified = headers.get(header::IF_NONE_MATCH).is_some_and(|tag| tag.as_bytes() == file.tag.as_bytes());
         let gzip = file.gzip().filter(|_| compression::accepts_gzip(headers));
-        let body = if is_unmodified { Bytes::new() } else { gzip.unwrap_or(&file.contents).clone() };
+        let body = if is_unmodified { Bytes::new() } else { gzip.unwrap_or_else(|| file.contents()).clone() };
         let status = if is_unmodified { StatusCode::NOT_MODIFIED } else { StatusCode::OK };
         let mut response = (status, body).into_response();
         let response_headers = response.headers_mut();
@@ -143,21 +147,31 @@ impl StaticFile {
         let digest = Sha256::digest(&contents);
         let tag = format!("\"{}\"", medproof_basics::keyring::to_hex(digest.get(..16).unwrap_or_default()));
         let is_named_by_hash = is_named_by_hash(name);
-        Self { contents, gzip: OnceLock::new(), media_type: media_type(name), tag, is_named_by_hash }
+        let contents = OnceLock::from(contents);
+        Self { contents, embedded: &[], gzip: OnceLock::new(), media_type: media_type(name), tag, is_named_by_hash }
     }
 
     fn from_gzip(name: &str, gzip: &'static [u8]) -> Result<Self> {
-        let mut contents = Vec::new();
-        GzDecoder::new(gzip).read_to_end(&mut contents).map_err(|cause| NodeError::file(Path::new(name), &cause))?;
-        let is_smaller = gzip.len() < contents.len();
-        let file = Self::new(name, contents);
-        Ok(Self { gzip: OnceLock::from(is_smaller.then(|| Bytes::from_static(gzip))), ..file })
+        let contents = gunzip(gzip).map_err(|cause| NodeError::file(Path::new(name), &cause))?;
+        let smaller = OnceLock::from((gzip.len() < contents.len()).then(|| Bytes::from_static(gzip)));
+        Ok(Self { contents: OnceLock::new(), embedded: gzip, gzip: smaller, ..Self::new(name, contents) })
+    }
+
+    fn contents(&self) -> &Bytes {
+        // `from_gzip` has checked that these bytes decompress.
+        self.contents.get_or_init(|| gunzip(self.embedded).unwrap_or_default())
     }
 
     fn gzip(&self) -> Option<&Bytes> {
-        let pack = || compression::gzip(&self.contents, Compression::best());
+        let pack = || compression::gzip(self.contents(), Compression::best());
         compression::is_compressible(self.media_type).then(|| self.gzip.get_or_init(pack).as_ref()).flatten()
     }
+}
+
+fn gunzip(gzip: &[u8]) -> io::Result<Bytes> {
+    let mut contents = Vec::new();
+    GzDecoder::new(gzip).read_to_end(&mut contents)?;
+    Ok(contents.into())
 }
 
 /// Finds `target/web/site` for a program without embedded pages that runs from `target/debug` or `target/release`.
@@ -251,11 +265,17 @@ mod tests {
     }
 
     #[test]
-    fn embedded_files_are_decompressed() {
+    fn embedded_files_stay_compressed_until_a_client_needs_them_plain() {
         let text = b"a page ".repeat(1_000);
         let packed = compression::gzip(&text, Compression::best()).unwrap();
         let file = StaticFile::from_gzip("a.html", Box::leak(packed.to_vec().into_boxed_slice())).unwrap();
-        assert_eq!((&file.contents[..], file.gzip()), (&text[..], Some(&packed)));
+        assert_eq!((file.gzip(), &file.tag), (Some(&packed), &StaticFile::new("a.html", text.clone()).tag));
+        let pages = StaticPages(HashMap::from([("a.html".to_owned(), file)]));
+        let held = || pages.0.get("a.html").unwrap().contents.get().map(|it| it.to_vec());
+        found(&pages, "/a.html", &[(header::ACCEPT_ENCODING, "gzip")]);
+        assert_eq!(held(), None);
+        found(&pages, "/a.html", &[]);
+        assert_eq!(held(), Some(text));
         assert!(StaticFile::from_gzip("a.html", b"no gzip").is_err());
     }
 
@@ -264,7 +284,7 @@ mod tests {
         let app = AndroidApp { contents: b"an app".to_vec(), hash: "0f".into() };
         let page =
             StaticPages::default().with(START_PAGE, b"<head><title>a</title></head>".to_vec()).with_android_app(app);
-        let start = String::from_utf8(page.0.get(START_PAGE).unwrap().contents.to_vec()).unwrap();
+        let start = String::from_utf8(page.0.get(START_PAGE).unwrap().contents().to_vec()).unwrap();
         assert_eq!(start, "<head><title>a</title><meta name=\"medproof-app\" content=\"0f\"></head>");
         let file = found(&page, "/medproof.apk", &[]);
         assert_eq!(file.headers()[header::CONTENT_TYPE], "application/vnd.android.package-archive");
