@@ -182,14 +182,14 @@ async fn a_credit_note_refunds_only_the_counted_units_that_came_back() {
     let billed = |quantity: u32| json!([{ "product": gtin(1), "quantity": quantity, "price": "0.55" }]);
     seller.post("/v1/orders/PO-1/invoices", json!({ "number": "I-1", "lines": billed(10) })).await;
     // The first three add up to the price of the pack.
-    for (count, total) in [(3, "0.16"), (4, "0.22"), (3, "0.17"), (8, "0.44"), (5, "0.27")] {
+    for (count, total) in [(3, "0.17"), (4, "0.22"), (3, "0.16"), (8, "0.44"), (5, "0.28")] {
         buyer.post("/v1/stock/return", loose(count)).await;
         assert_eq!(seller.get("/v1/orders/PO-1/credit-notes").await["due"], Value::Null);
         seller.post(TAKE_BACK, loose(count)).await;
         assert_eq!(credit(seller, "PO-1").await, total);
     }
     let cancelled = seller.post("/v1/orders/PO-1/credit-notes", json!({ "number": "X", "lines": billed(7) })).await;
-    assert_eq!(cancelled["total"], "4.24");
+    assert_eq!(cancelled["total"], "4.23");
     let list = buyer.get("/v1/orders/PO-1/credit-notes").await;
     assert_eq!([&list["credit_notes"][5], &list["net_invoices"]], [&cancelled, &json!([])]);
 }

@@ -229,6 +229,55 @@ async fn each_return_is_credited_once_also_if_the_order_was_billed_in_advance() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_was_never_billed_is_not_offered_for_credit() {
+    // Five of ten packs are shipped, and one has come back.
+    let cases: [(&[u32], bool); 9] = [
+        (&[4], false),
+        (&[4, 5], false),
+        (&[4, 6], false),
+        (&[2, 2, 3], false),
+        (&[9], false),
+        (&[5], true),
+        (&[4, 1], true),
+        (&[5, 5], true),
+        (&[10], true),
+    ];
+    for (invoices, is_due) in cases {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        seller.post(SHIP, goods("A1", 5)).await;
+        buyer.post("/v1/goods-in", goods("A1", 5)).await;
+        let take_back = async || {
+            buyer.post("/v1/stock/return", goods("A1", 1)).await;
+            seller.post(TAKE_BACK, goods("A1", 1)).await;
+        };
+        take_back().await;
+        for (at, packs) in invoices.iter().enumerate() {
+            let lines = json!([{ "product": gtin(1), "quantity": packs }]);
+            seller.post("/v1/orders/PO-1/invoices", json!({ "number": format!("I{at}"), "lines": lines })).await;
+        }
+        let due = async || buyer.get("/v1/orders/PO-1/credit-notes").await["due"]["total"].take();
+        assert_eq!(due().await, json!(is_due.then_some("8.00")), "{invoices:?}");
+        take_back().await;
+        assert_eq!(due().await, if is_due { "16.00" } else { "8.00" }, "{invoices:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn half_a_cent_is_credited_as_the_books_round_it() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "8.01", json!(codes[..2])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
+    seller.post("/v1/orders/PO-8.01/invoices", json!({ "number": "I" })).await;
+    buyer.post("/v1/packs/dispense-partly", json!([{ "code": codes[0], "amount": 5 }])).await;
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[0]])).await;
+    assert_eq!(seller.post("/v1/orders/PO-8.01/credit-notes", json!({ "number": "C" })).await["total"], "4.01");
+    assert!(seller.amounts().await.ends_with(" 12.01"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn both_parties_see_what_is_on_the_road_in_each_direction() {
     let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
     let mut after_refusal = 0;

@@ -90,7 +90,7 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
     let cancels = cancels.map(|id| to_hex(&id.0));
     Ok(json!({
         CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions, CANCELS: cancels,
-        credited_returns::FIELD: credited,
+        credited_returns::CREDITED: credited,
     }))
 }
 
@@ -107,6 +107,8 @@ struct Credit<'a> {
     returns: BTreeMap<String, Unreturned>,
     /// The returned packs that are credited, including those of this note.
     credited: PacksByProduct,
+    /// The returned packs that no invoice has billed.
+    never_billed: PacksByProduct,
     lines: Vec<NewOrderLine>,
     deductions: Vec<Deduction>,
     /// The units that did not come back with their packs, and that no deduction covers.
@@ -131,6 +133,7 @@ impl<'a> Credit<'a> {
             earlier: deduction::in_force(orders, order)?,
             progress,
             credited: credited_returns::current(orders, order, &returns)?,
+            never_billed: credited_returns::stated(orders, order, credited_returns::UNBILLED)?,
             returns,
             lines: Vec::new(),
             deductions: Vec::new(),
@@ -146,8 +149,8 @@ impl<'a> Credit<'a> {
     /// Lists the packs that have come back, and are still billed. Other packs that are billed may be yet to be shipped.
     fn due_packs(&self) -> Vec<NewOrderLine> {
         let limited = |line: NewOrderLine| {
-            let credited = self.credited.get(&line.product).copied().unwrap_or(0);
-            let packs = self.returns.get(&line.product)?.arrived.saturating_sub(credited);
+            let settled = [&self.credited, &self.never_billed].into_iter().filter_map(|it| it.get(&line.product));
+            let packs = settled.copied().fold(self.returns.get(&line.product)?.arrived, u64::saturating_sub);
             let quantity = NonZeroU32::new(u32::try_from(packs).unwrap_or(u32::MAX))?.min(line.quantity);
             Some(NewOrderLine { quantity, ..line })
         };

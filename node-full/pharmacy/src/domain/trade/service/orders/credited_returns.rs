@@ -1,7 +1,8 @@
-//! The number of returned packs that an order's credit notes cover, by product.
+//! The returned packs of an order that no further credit note is due for, by product.
 //!
-//! The invoices alone do not tell an uncredited return from a pack that was billed before its shipment. So each credit note
-//! states the total so far, and an invoice lowers it if it may bill a credited pack again.
+//! The invoices alone do not tell an uncredited return from a pack that was billed before its shipment. So the documents
+//! state two totals. Each credit note has the returns that are credited, and an invoice lowers that if it may bill a credited
+//! pack again. Each invoice has the returns that were never billed.
 
 use super::{
     Order, deduction,
@@ -10,52 +11,69 @@ use super::{
     tally::Tally,
     unreturned::{self, Unreturned},
 };
+use crate::domain::trade::types::orders::OrderLine;
 use medproof_ledger::documents;
 use medproof_platform::api::problem::Problem;
 use std::collections::BTreeMap;
 
 pub(super) type PacksByProduct = BTreeMap<String, u64>;
 
-/// Reads the totals, each limited to the packs that the seller has got back.
+/// Reads the credited returns, each limited to the packs that the seller has got back.
 pub(super) fn current(
     orders: &Orders,
     order: &Order,
     returns: &BTreeMap<String, Unreturned>,
 ) -> Result<PacksByProduct, Problem> {
-    let mut totals = stated(orders, order)?;
+    let mut totals = stated(orders, order, CREDITED)?;
     for (product, packs) in &mut totals {
         *packs = returns.get(product).map_or(0, |it| it.arrived).min(*packs);
     }
     Ok(totals)
 }
 
-/// Returns the totals that a new invoice must state, if they have fallen.
+/// Returns the totals that a new invoice changes, each with its field. `billed` has the net packs without and with it.
 ///
-/// They leave out undone returns, and opened packs that were credited in full, so that those can be billed in part.
-pub(super) fn lowered(orders: &Orders, order: &Order) -> Result<Option<PacksByProduct>, Problem> {
-    let before = stated(orders, order)?;
-    if before.is_empty() {
-        return Ok(None);
-    }
+/// The credited returns leave out undone ones, and opened packs that were credited in full, so that those can be billed in part.
+pub(super) fn restated(
+    orders: &Orders,
+    order: &Order,
+    lines: &[OrderLine],
+    billed: [PacksByProduct; 2],
+) -> Result<Vec<(&'static str, PacksByProduct)>, Problem> {
     let returns = unreturned::of_order(&orders.index(), &Tally::of(orders, order)?, order.head.buyer)?;
     let deductions = deduction::in_force(orders, order)?;
-    let mut totals = before.clone();
-    for (product, packs) in &mut totals {
+    let before = [stated(orders, order, CREDITED)?, stated(orders, order, UNBILLED)?];
+    let mut credited = before[0].clone();
+    for (product, packs) in &mut credited {
         let settled = returns.get(product).map_or(0, |goods| {
             let (units, size) = goods.unbilled(deductions.get(product));
             goods.arrived.saturating_sub(units.div_ceil(size.get().into()))
         });
         *packs = settled.min(*packs);
     }
-    Ok((totals != before).then_some(totals))
+    let mut unbilled = PacksByProduct::new();
+    for (line, goods) in lines.iter().filter_map(|it| Some((it, returns.get(&it.product)?))) {
+        let of = |totals: &PacksByProduct| totals.get(&line.product).copied().unwrap_or(0);
+        let open = goods.arrived.saturating_sub(of(&credited));
+        let shipped = line.in_transit + line.received + goods.packs + open;
+        let [earlier, total] = billed.each_ref().map(of);
+        let packs = shipped.checked_sub(total).unwrap_or_else(|| {
+            // An invoice in advance leaves out what earlier ones have left out, or what it lacks of the ordered quantity.
+            let lacking = line.ordered.unwrap_or(0).saturating_sub(total + of(&credited));
+            lacking.max(of(&before[1]).min(earlier)).min(shipped.saturating_sub(earlier))
+        });
+        unbilled.extend((packs.min(open) > 0).then(|| (line.product.clone(), packs.min(open))));
+    }
+    let totals = [(CREDITED, credited), (UNBILLED, unbilled)].into_iter().zip(before);
+    Ok(totals.filter(|((_, new), old)| new != old).map(|(changed, _)| changed).collect())
 }
 
-/// Reads the totals of the newest document that has any.
-fn stated(orders: &Orders, order: &Order) -> Result<PacksByProduct, Problem> {
+/// Reads the totals of the newest document that has `field`.
+pub(super) fn stated(orders: &Orders, order: &Order, field: &str) -> Result<PacksByProduct, Problem> {
     let mut totals = PacksByProduct::new();
     for sale in order.head.sales.iter().rev() {
-        let field = documents::read(&orders.rows, &sale.commitment)?.and_then(|it| it.get(FIELD).cloned());
-        let Some(found) = field.and_then(|it| serde_json::from_value::<PacksByProduct>(it).ok()) else { continue };
+        let value = documents::read(&orders.rows, &sale.commitment)?.and_then(|it| it.get(field).cloned());
+        let Some(found) = value.and_then(|it| serde_json::from_value::<PacksByProduct>(it).ok()) else { continue };
         for (code, packs) in found {
             let total = totals.entry(product_key_text(&orders.index(), order.head.buyer, &code)?).or_default();
             *total = total.saturating_add(packs);
@@ -65,5 +83,7 @@ fn stated(orders: &Orders, order: &Order) -> Result<PacksByProduct, Problem> {
     Ok(totals)
 }
 
-/// The field of a credit note or an invoice that has the totals.
-pub(super) const FIELD: &str = "credited_returns";
+/// The field of a credit note or an invoice that has the credited returns.
+pub(super) const CREDITED: &str = "credited_returns";
+/// The field of an invoice that has the returns that were never billed.
+pub(super) const UNBILLED: &str = "unbilled_returns";

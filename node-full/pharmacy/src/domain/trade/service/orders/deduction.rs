@@ -48,7 +48,12 @@ impl Deduction {
     /// Returns the amount that it adds to its note, in minor units.
     fn credited(&self, currency: &str) -> Option<i128> {
         let unit = UnitValue::of_pack(Money::parse(self.price.as_deref()?)?, self.pack_size.get().into(), currency);
-        Some(unit.times(self.before.into()) - unit.times(self.after.into()))
+        // The books round the units that come back, not those that stay.
+        let kept = |units: u32| {
+            let whole = i64::from(units.div_ceil(self.pack_size.get())) * i64::from(self.pack_size.get());
+            unit.times(whole) - unit.times(whole - i64::from(units))
+        };
+        Some(kept(self.before) - kept(self.after))
     }
 }
 

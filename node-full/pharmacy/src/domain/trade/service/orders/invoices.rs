@@ -1,7 +1,8 @@
 //! Invoices. An invoice is a `sale` step by the seller that follows an order, and whose document has a `number`.
 
 use super::{
-    Order, OrderRole, credited_returns,
+    Order, OrderRole,
+    credited_returns::{self, PacksByProduct},
     deduction::{self, Deduction},
     document::{self, OrderDocument, total},
     find,
@@ -201,14 +202,17 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
         return Err(order.problem(Code::RequestOrderStep).because("invalid.invoice-nothing"));
     }
     let mut lines = checked_lines(orders, order, lines)?;
-    let prices: HashMap<_, _> = progress.lines.into_iter().map(|line| (line.product, line.price)).collect();
-    for line in lines.iter_mut().filter(|line| line.price.is_none()) {
+    let prices: HashMap<_, _> = progress.lines.iter().map(|line| (&line.product, line.price.clone())).collect();
+    let mut billed = billed_packs(&earlier);
+    for line in &mut lines {
         let product = product_key_text(&orders.index(), order.head.buyer, &line.product)?;
-        line.price = prices.get(&product).cloned().flatten();
+        line.price = line.price.take().or_else(|| prices.get(&product).cloned().flatten());
+        *billed.entry(product).or_default() += u64::from(line.quantity.get());
     }
+    let totals = credited_returns::restated(orders, order, &progress.lines, [billed_packs(&earlier), billed])?;
     let mut document = json!(OrderDocument { number, currency: progress.currency, delivery_date: None, lines });
-    if let Some((fields, totals)) = document.as_object_mut().zip(credited_returns::lowered(orders, order)?) {
-        fields.insert(credited_returns::FIELD.into(), json!(totals));
+    if let Some(fields) = document.as_object_mut() {
+        fields.extend(totals.into_iter().map(|(field, packs)| (field.into(), json!(packs))));
     }
     Ok(document)
 }
@@ -245,16 +249,22 @@ pub(super) fn checked_number(orders: &Orders, order: &Order, number: &str) -> Re
 
 /// Lists the packs that were shipped, not returned, and not yet invoiced. With the sign -1, lists those invoiced beyond that.
 pub(super) fn differences(lines: &[OrderLine], invoices: &[Invoice], sign: i128) -> Vec<NewOrderLine> {
-    let mut invoiced = HashMap::<&str, i128>::new();
-    for line in invoices.iter().flat_map(|invoice| invoice.lines.iter().flatten()) {
-        *invoiced.entry(&line.product).or_default() += i128::from(line.quantity.get());
-    }
+    let invoiced = billed_packs(invoices);
     let rest = |line: &OrderLine| {
-        let packs = i128::from(line.in_transit + line.received) - invoiced.get(line.product.as_str()).unwrap_or(&0);
+        let packs =
+            i128::from(line.in_transit + line.received) - invoiced.get(&line.product).map_or(0, |it| i128::from(*it));
         let quantity = NonZeroU32::new((sign * packs).try_into().ok()?)?;
         Some(NewOrderLine { product: line.product.clone(), name: line.name.clone(), quantity, price: None })
     };
     lines.iter().filter_map(rest).collect()
+}
+
+fn billed_packs(invoices: &[Invoice]) -> PacksByProduct {
+    let mut packs = PacksByProduct::new();
+    for line in invoices.iter().flat_map(|invoice| invoice.lines.iter().flatten()) {
+        *packs.entry(line.product.clone()).or_default() += u64::from(line.quantity.get());
+    }
+    packs
 }
 
 /// The field that has the number in an invoice's document.
