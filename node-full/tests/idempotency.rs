@@ -368,6 +368,16 @@ async fn partner_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let order = json!({ "number": "P1", "supplier": { "member": ME.0 }, "lines": lines });
     prepare(&server.token_of(MemberId(9), &[StaffRole::Machine], PurposeOfUse::Treat), "/v1/purchase-orders", order)
         .await;
+    let partner = server.token_of(MemberId(9), &[StaffRole::Machine], PurposeOfUse::Treat);
+    for (token, uri) in [
+        (token, "/v1/packs/ship?consignee=9"),
+        (&partner, "/v1/packs/receive"),
+        (&partner, "/v1/packs/ship?consignee=1"),
+        (token, "/v1/packs/receive"),
+    ] {
+        prepare(token, uri, json!([scan("S00017")])).await;
+    }
+    prepare(token, "/v1/purchase-orders", json!({ "number": "P2", "supplier": { "member": 9 }, "lines": lines })).await;
     for product in [gtin(720), gtin(721)] {
         server.product(&product, false).await;
         prepare(token, "/v1/stock/levels", json!({ "product": product, "level": 5 })).await;
@@ -378,6 +388,7 @@ async fn partner_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     vec![
         at("/v1/orders/{order}/invoices", "/v1/orders/P1/invoices", json!({ "number": "I1", "lines": lines })),
         at("/v1/orders/{order}/credit-notes", "/v1/orders/P1/credit-notes", json!({ "number": "C1", "lines": lines })),
+        at("/v1/purchase-orders/{order}/assign", "/v1/purchase-orders/P2/assign", json!({ "code": scan("S00017") })),
         at("/v1/contract-proposals/{number}/accept", "/v1/contract-proposals/1/accept", json!({})),
         at("/v1/contract-proposals/{number}/decline", "/v1/contract-proposals/2/decline", json!({})),
     ]
@@ -520,7 +531,7 @@ async fn wait_for_capture(server: &TestNode, response: &TestResponse) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_change_that_is_sent_three_times_counts_once() {
-    let server = TestNode::stocked(17).await;
+    let server = TestNode::stocked(18).await;
     // Omit the patient role, which would restrict the token to the patient's own records.
     let roles: Vec<StaffRole> = StaffRole::ALL.into_iter().filter(|staff| *staff != StaffRole::Patient).collect();
     let token = server.token(&roles, PurposeOfUse::Treat);
@@ -593,6 +604,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
                 "/v1/stock/receive" | "/v1/stock/move" | "/v1/stock/write-off" | "/v1/stock/return"
             )
             || matches!(call.route, "/v1/contract-proposals/{number}/decline" | "/v1/contract-code")
+            || call.route == "/v1/purchase-orders/{order}/assign"
             || matches!(call.route, "/v1/accounts/{name}/unlink" | "/v1/api-keys/{name}/revoke")
             || matches!(call.route, "/v1/alerts" | "/v1/recalls/letters" | "/v1/recalls/letters/{id}/close")
             || matches!(

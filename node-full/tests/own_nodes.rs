@@ -72,8 +72,26 @@ fn a_recall_is_closed_only_on_current_figures() {
     wait_until("each call has new figures", || (0..3).all(is_current));
     net.send_command("stop 2");
     assert!(regulator.output(&close).contains("did not answer just now: 1"));
+    let stale = regulator.output(&format!("recall progress {batch} --as regulator"));
+    assert!(stale.contains("its node did not answer") && !stale.contains("declared"), "{stale}");
     net.send_command("start 2");
     regulator.wait_for_output(&close, "The regulator closed");
+    regulator.wait_for_output(&format!("recall progress {batch} --as regulator"), "declared");
+}
+
+#[test]
+fn a_delivery_that_missed_its_order_is_put_on_it_for_both_parties() {
+    let net = start();
+    let [seller, buyer] = [1, 2].map(|at| net.nodes[at].clone());
+    let code = seller.scan("A1");
+    seller.record("/v1/packs/register", "packs", &seller.packs(&["A1".into()]));
+    buyer.json(&format!("order create --with 2 --number PO-1 --currency CNY --line {}=1@12.34", seller.product()));
+    seller.json(&format!("pack ship {code} --to 3"));
+    buyer.wait_for_output(&format!("pack receive {code}"), "order assign");
+    buyer.json(&format!("pack dispense {code}"));
+    assert_eq!(buyer.json(&format!("order assign PO-1 {code}"))["status"], "delivered");
+    seller.wait_for_output("order show PO-1 --json", r#""delivered""#);
+    assert!(seller.output("stock value").contains("12.34"));
 }
 
 #[test]

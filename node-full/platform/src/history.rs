@@ -203,6 +203,12 @@ pub fn last_journey(index: &LedgerIndex<'_>, item: &Path, end: LeafIndex) -> Res
     Ok(kinds.rfind(|(_, kind)| is_sending(*kind)))
 }
 
+/// Returns the log indexes that [`last_journey`] finds for several items.
+pub fn last_journeys(index: &LedgerIndex<'_>, items: &[CanonicalItem], end: LeafIndex) -> Result<BTreeSet<LeafIndex>> {
+    let last = |item: &CanonicalItem| last_journey(index, &item.path(&index.paths()), end).transpose();
+    items.iter().filter_map(last).map(|found| Ok(found?.0)).collect()
+}
+
 /// Returns true for the kinds with which a holder sends goods away.
 pub const fn is_sending(kind: EventKind) -> bool {
     matches!(kind, number::SHIP | number::SHIP_OUTSIDE | number::RETURN | number::RETURN_OUTSIDE)

@@ -227,6 +227,17 @@ pub(super) fn cancel(
     order_output(context, node.post(&format!("{}/cancel", order_path(order)), &[], &CancelOrderRequest { reason })?)
 }
 
+pub(super) fn assign(
+    context: &CommandContext,
+    node: &NodeClient,
+    order: &str,
+    code: &str,
+    undo: bool,
+) -> Result<CommandOutput> {
+    let request = json!({ "code": code, "undo": undo });
+    order_output(context, node.post(&format!("{}/assign", order_path(order)), &[], &request)?)
+}
+
 pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
     let mut view = node.get(&billing_path(order, INVOICES), &[])?;
     let OrderInvoiceList { invoices } = typed(&view)?;

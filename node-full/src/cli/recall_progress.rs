@@ -44,9 +44,9 @@ fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
         let name = labels.member(holder.member);
         notes
             .extend(holder.collection.is_none().then(|| output.phrase("note.recall-not-reported", &[("name", &name)])));
-        for (key, time) in
-            [("note.recall-reported", holder.reported_ms), ("note.recall-completed", holder.completed_ms)]
-        {
+        let reported = if holder.is_outdated { "note.recall-outdated" } else { "note.recall-reported" };
+        let completed_ms = holder.completed_ms.filter(|_| !holder.is_outdated);
+        for (key, time) in [(reported, holder.reported_ms), ("note.recall-completed", completed_ms)] {
             notes.extend(time.map(|time| output.phrase(key, &[("name", &name), ("time", &local_time_ms(time))])));
         }
         notes.extend(holder.collection.map(|Collection { uncollected, collected, missing, .. }| {
@@ -68,7 +68,7 @@ fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
             notes.extend(table(output, "columns.lost-dispensings", lost));
         }
         let patients = holder.patients.map(|patients| {
-            let more = if patients.is_incomplete() { "+?" } else { "" };
+            let more = if patients.is_incomplete() || holder.is_outdated { "+?" } else { "" };
             format!("{}/{}{more}", patients.reached, patients.affected)
         });
         let patients = patients.unwrap_or_else(|| {

@@ -19,6 +19,7 @@ mod letter_model;
 mod letters;
 mod loose_returns;
 mod medicines;
+mod missed_orders;
 mod mixed_stock;
 mod model;
 mod months;

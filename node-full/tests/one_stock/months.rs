@@ -101,7 +101,7 @@ async fn a_closed_month_survives_late_costs_new_details_and_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_return_reverses_only_the_revenue_that_its_closed_month_has() {
+async fn a_receipt_after_the_close_makes_a_sale_in_its_own_month() {
     let node = TestNode::region(&unlimited()).await;
     let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
     let codes = stock_up(seller).await;
@@ -114,6 +114,7 @@ async fn a_return_reverses_only_the_revenue_that_its_closed_month_has() {
     seller.post("/v1/stock/value/close", month).await;
     buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": codes[1] }] })).await;
     assert_eq!(sums(&seller.get(&path).await), [0, 3_000, 500, 500, 0, 0, 2_000, 800]);
+    assert_eq!(sums(&seller.get("/v1/stock/value").await), [2_000, 0, -500, 500, 0, 0, 2_000, 800]);
     buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!(codes[..2])).await;
     seller.post("/v1/packs/receive", json!(codes[..2])).await;
     assert_eq!(sums(&seller.get("/v1/stock/value").await), [2_000, 0, -500, -500, 0, 0, 3_000, -800]);

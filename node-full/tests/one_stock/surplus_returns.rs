@@ -1,7 +1,12 @@
 //! Goods that went back to a supplier before their recall, and may have been sold again.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin, outside::recall, pack_code, region, tablets,
+    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin,
+    outside::recall,
+    pack_code,
+    prescriptions::with,
+    region, tablets,
+    wholesale::{SHIP, TAKE_BACK, goods, order_counted},
 };
 use serde_json::{Value, json};
 
@@ -73,4 +78,31 @@ async fn surplus_that_goes_back_under_a_members_order_is_not_outside() {
     recall(&node).await;
     assert_eq!(figures(buyer, "without_serials").await, json!([null, 2, null, 3]));
     assert_eq!(figures(buyer, "packs").await, json!([null, 1, null, 3]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_members_goods_are_not_collected_by_a_return_to_somebody_else() {
+    for (other, recipient, outside) in
+        [(0, "Mistyped", 4), (3, "Mistyped", 4), (3, "OUTSIDE LTD", 1), (5, "Outside Ltd", 0)]
+    {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        seller.post(SHIP, goods("A1", 4)).await;
+        buyer.post("/v1/goods-in", goods("A1", 4)).await;
+        if other > 0 {
+            buyer.post("/v1/stock/receive", with(packs(other), "supplier", "Outside Ltd")).await;
+        }
+        buyer.notice(&gtin(1), "A1").await;
+        let sent = buyer.post("/v1/stock/return", with(packs(4), "supplier", recipient)).await;
+        let some = |count: u32| (count > 0).then_some(count);
+        let expected = json!([some(outside), 4 - outside, some(4 - outside), 4 - outside]);
+        assert_eq!(figures(buyer, "without_serials").await, expected, "{other} {recipient}");
+        buyer.post("/v1/stock/reverse", json!({ "entry": sent["entries"][0]["number"], "reason": "Typo" })).await;
+        buyer.post("/v1/stock/return", goods("A1", 4)).await;
+        seller.post(TAKE_BACK, goods("A1", 4)).await;
+        assert_eq!(
+            figures(buyer, "without_serials").await.as_array().unwrap()[..3],
+            [Value::Null, 4.into(), Value::Null]
+        );
+    }
 }

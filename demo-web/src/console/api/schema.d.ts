@@ -2906,6 +2906,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/purchase-orders/{order}/assign": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Counts a delivery for an order, if it was received without one and has no goods receipt */
+        post: operations["post_purchase_orders_order_assign"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/purchase-orders/{order}/cancel": {
         parameters: {
             query?: never;
@@ -6435,6 +6452,8 @@ export interface components {
              *     They are blocked, and in none of its figures.
              */
             disputed_lots?: string[];
+            /** @description Whether its node has not answered this request, so that it may have found more stock or patients since `reported_ms`. */
+            is_outdated?: boolean;
             /** @description The dispensings that `patients.unknown` counts. Only for the caller's own member. */
             lost_dispensings?: components["schemas"]["LostDispensing"][];
             /**
@@ -9179,6 +9198,16 @@ export interface components {
         OpenedPacks: {
             /** @description The packs, most recently used first. */
             opened: components["schemas"]["OpenedPack"][];
+        };
+        /** @description A request to count a delivery for an order that neither its shipment nor its receipt names. */
+        OrderAssignment: {
+            /** @description The code of one of its packs. It stands for all of the supplier's packs that were received with it. */
+            code: string;
+            /**
+             * @description Takes the delivery off the order again.
+             * @default false
+             */
+            undo?: boolean;
         };
         /** @description The order that goods were compared with, and the result. */
         OrderComparison: {
@@ -20130,6 +20159,53 @@ export interface operations {
             cookie?: never;
         };
         requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PurchaseOrder"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PurchaseOrder"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_purchase_orders_order_assign: {
+        parameters: {
+            query?: {
+                /** @description The member role in which to act. */
+                as?: string;
+            };
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+                /** @description A second person: `badge=…` or `name=…&password=…`, form-encoded. */
+                "MedProof-Countersigner"?: string;
+            };
+            path: {
+                order: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OrderAssignment"];
+            };
+        };
         responses: {
             /** @description Success. */
             200: {

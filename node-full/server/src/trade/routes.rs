@@ -1,7 +1,7 @@
 //! Endpoints for orders and deliveries.
 
 use crate::{
-    access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist},
+    access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa},
     http::{handler::on, params::CursorParams, query::describe, route::Route},
     trade::{
         handlers,
@@ -12,13 +12,13 @@ use medproof_pharmacy::{
     domain::trade::types::{
         NewTradeStep, RecordedTradeStep, TradeStepPage,
         orders::{
-            CancelOrderRequest, CheckedDelivery, CreditNote, CreditNoteList, NewInvoice, NewOrder, OrderInvoice,
-            OrderInvoiceList, PurchaseOrder, PurchaseOrderPage,
+            CancelOrderRequest, CheckedDelivery, CreditNote, CreditNoteList, NewInvoice, NewOrder, OrderAssignment,
+            OrderInvoice, OrderInvoiceList, PurchaseOrder, PurchaseOrderPage,
         },
     },
     workflows::packs::types::ScannedItemInput,
 };
-use medproof_platform::permission::READ_ORDERS;
+use medproof_platform::permission::{READ_ORDERS, SUPPLY_CHAIN};
 use medproof_rules::body::number;
 
 pub(crate) const ROUTES: &[Route] = &[
@@ -49,6 +49,12 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Cancels the outstanding part of an order")
         .allow_event(number::ORDER)
         .body::<CancelOrderRequest>()
+        .returns::<PurchaseOrder>(),
+    Route::post("/v1/purchase-orders/{order}/assign", |method| on(method, orders::assign))
+        .summary("Counts a delivery for an order, if it was received without one and has no goods receipt")
+        .staff(&[Pharmacist, Qa, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<OrderAssignment>()
         .returns::<PurchaseOrder>(),
     Route::get("/v1/orders/{order}/invoices", |method| on(method, orders::list_invoices))
         .summary("Lists the invoices of an order")

@@ -146,6 +146,7 @@ export const ACTIONS: readonly Action[] = [
   ],
   ["POST /v1/stocktakes/{number}/cancel", ["Cancel a stocktake", "取消盘点"], "Cancelled stocktake"],
   ["POST /v1/purchase-orders", ["Place an order", "下单"], "Placed an order"],
+  ["POST /v1/purchase-orders/{order}/assign", ["Assign a delivery", "补记所属订单"], "Assigned a delivery to order"],
   ["POST /v1/purchase-orders/{order}/cancel", ["Cancel an order", "取消订单"], "Cancelled order"],
   ["POST /v1/orders", ["Process an order", "处理订单"], "Processed an order"],
   ["POST /v1/orders/{order}/invoices", ["Enter an invoice", "录入发票"], "Entered an invoice for order"],

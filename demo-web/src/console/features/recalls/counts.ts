@@ -27,6 +27,8 @@ export interface Summary {
   unconfirmed: number;
   /** Members whose node has not answered. They may have stock that no figure includes. */
   silent: number;
+  /** Members whose node has answered before, but not this time. */
+  outdated: number;
   /** Packs that have left the network, where nobody reports on them. */
   outside: number;
   /** All packs to account for. */
@@ -79,6 +81,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     missing,
     unconfirmed,
     silent: new Set(holders.filter(({ collection }) => !collection).map(({ member }) => member)).size,
+    outdated: new Set(holders.filter((holder) => holder.is_outdated).map(({ member }) => member)).size,
     outside,
     total: open + collected + missing + unconfirmed + outside,
     unreported: addCounts(holders.filter((holder) => !holder.patients)).dispensed,
@@ -102,5 +105,5 @@ export const isAffected = ({ counts, outside, patients }: Summary): boolean =>
   STAGES.some((stage) => counts[stage] > 0) || outside > 0 || Boolean(patients?.affected);
 
 /** Returns true if somebody may have got the goods who is not among the counted patients. */
-export const hasUnlisted = ({ patients, unreported, silent }: Summary): boolean =>
-  Boolean(silent || unreported || patients?.unknown || patients?.without_patient || patients?.unidentified);
+export const hasUnlisted = ({ patients, unreported, silent, outdated }: Summary): boolean =>
+  [silent, outdated, unreported, patients?.unknown, patients?.without_patient, patients?.unidentified].some(Boolean);

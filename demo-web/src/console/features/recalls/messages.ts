@@ -179,6 +179,11 @@ export const MESSAGES = defineMessages({
   response: ["Response", "上报情况"],
   working: ["In progress", "处理中"],
   completed: ["Complete", "已完成"],
+  noAnswerNow: ["Not answering", "暂未应答"],
+  outdated: [
+    "Members that did not answer just now: {count}. They may have found more stock and patients since their last report.",
+    "{count} 家单位暂未应答，上次上报后可能又查出库存和患者。",
+  ],
   asOf: ["as of {time}", "截至 {time}"],
   todoUnknown: ["{name}: check your stock, the progress could not be loaded", "{name}：进度加载失败，请核查库存"],
   todoRecent: ["{name}: do not use", "{name}：请勿使用"],

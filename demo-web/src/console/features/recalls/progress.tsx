@@ -24,7 +24,7 @@ import { MESSAGES } from "./messages.js";
 /** The share of packs that are collected, and of patients who are reached. */
 export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { collected, missing, unconfirmed, patients, counts, unreported, silent } = summary;
+  const { collected, missing, unconfirmed, patients, counts, unreported, silent, outdated } = summary;
   const onRecord = patients?.affected ?? 0;
   const unknown = patients?.unknown ?? 0;
   const withoutPatient = patients?.without_patient ?? 0;
@@ -35,6 +35,7 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   ] as const;
   const warnings = [
     silent > 0 && t("silent", { count: silent }),
+    outdated > 0 && t("outdated", { count: outdated }),
     missing > 0 && t("missingPacks", { count: missing }),
     unconfirmed > 0 && t("unconfirmed", { count: unconfirmed }),
     unknown > 0 && t("patientUnknown", { count: unknown }),
@@ -201,7 +202,11 @@ function Response({ holder }: { holder: Schema<"HolderProgress"> }): ReactNode {
   if (!collection) return <StatusTag tone="warning">{t("notReported")}</StatusTag>;
   return (
     <>
-      <StatusTag tone={completed ? "success" : "neutral"}>{t(completed ? "completed" : "working")}</StatusTag>
+      {holder.is_outdated ? (
+        <StatusTag tone="warning">{t("noAnswerNow")}</StatusTag>
+      ) : (
+        <StatusTag tone={completed ? "success" : "neutral"}>{t(completed ? "completed" : "working")}</StatusTag>
+      )}
       {reported && <div className="secondary">{t("asOf", { time: formatTime(reported) })}</div>}
     </>
   );

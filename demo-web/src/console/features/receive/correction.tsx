@@ -70,12 +70,12 @@ export function CorrectionDialog({ receipt, onClose }: { receipt: Receipt; onClo
           <Form.Item name="supplier" label={common("supplier")}>
             <Input autoComplete="off" />
           </Form.Item>
-          {receipt.order && isReversible && (
+          {receipt.order && (isReversible || receipt.corrections?.some((it) => it.new_order)) && (
             <Form.Item name="withoutOrder" valuePropName="checked">
               <Checkbox>{t("withoutOrder", { order: printable(receipt.order) })}</Checkbox>
             </Form.Item>
           )}
-          {!receipt.order && isReversible && (
+          {!receipt.order && (
             <Form.Item name="order" label={t("forOrder")}>
               <Input autoComplete="off" />
             </Form.Item>

@@ -102,6 +102,17 @@ impl BatchAccount {
         (sum, if change == sum { Some(0) } else { difference(change, sum) })
     }
 
+    /// Returns the change in value that `units` of the removal `entry` have made.
+    pub(super) fn removed_value(&self, entry: Position, units: i64) -> Amount {
+        let mut steps = self.earlier.iter().flat_map(|(_, steps)| steps).chain(&self.steps);
+        steps.find_map(|step| match step {
+            Step::Removal(it, removed @ ..0, amount) if *it == entry => {
+                Some(amount.map(|amount| amount.saturating_mul(units.into()) / i128::from(-*removed)))
+            }
+            _ => None,
+        })?
+    }
+
     /// Finds the newest step that still removes units for `entry`, and makes it a part of the average again.
     fn find_removal(&mut self, entry: Position) -> Option<&mut Step> {
         let is_its = |step: &Step| matches!(step, Step::Removal(it, ..0, _) if *it == entry);

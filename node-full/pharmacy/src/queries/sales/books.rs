@@ -5,7 +5,7 @@ use crate::domain::{
         service::{links, past_links::PastLinks},
         types::quantity::PackContents,
     },
-    money::UnitValue,
+    money::{Money, UnitValue},
     prices::{Position, costs, selling::PriceHistory},
     settings,
     stock::inventory::service::{
@@ -17,9 +17,10 @@ use crate::domain::{
 use medproof_core::{
     header::UnixMillis,
     identity::{MemberId, ProductCode},
+    log::LeafIndex,
 };
 use medproof_ledger::node::Node;
-use medproof_platform::api::problem::Problem;
+use medproof_platform::{api::problem::Problem, history};
 use std::{collections::BTreeMap, ops::Range};
 
 /// A member's books for one period.
@@ -35,6 +36,19 @@ pub(super) struct Books {
     pub(super) medicines: BTreeMap<ProductCode, Vec<(StockKey, i64)>>,
     /// The times of each closed month, with the size of the log at its close. Only revenue depends on them.
     pub(super) closed_months: Vec<(Range<UnixMillis>, u64)>,
+    /// The period's late sales, newest first.
+    pub(super) late_sales: Vec<LateSale>,
+}
+
+/// The packs of one batch that become a sale after the month of their shipment was closed.
+pub(super) struct LateSale {
+    pub(super) time: UnixMillis,
+    pub(super) shipment: LeafIndex,
+    pub(super) shipped: UnixMillis,
+    pub(super) key: StockKey,
+    /// Negative if they stop being one.
+    pub(super) packs: i64,
+    pub(super) price: Option<Money>,
 }
 
 impl Books {
@@ -64,8 +78,24 @@ impl Books {
         let times = period.times(node);
         let links = PastLinks::before(&book.index(), member, times.end)?;
         let currency = settings::read(book.rows(), member)?.currency;
-        let (medicines, closed_months) = Default::default();
-        Ok(Self { orders: Orders::read(node)?, links, times, book, member, currency, medicines, closed_months })
+        let (medicines, closed_months, late_sales) = Default::default();
+        Ok(Self {
+            orders: Orders::read(node)?,
+            links,
+            times,
+            book,
+            member,
+            currency,
+            medicines,
+            closed_months,
+            late_sales,
+        })
+    }
+
+    /// Returns the size of the log at the close of an event's month. It is 0 if an earlier release has closed that.
+    pub(super) fn closed_at(&self, at: LeafIndex) -> Result<Option<u64>, Problem> {
+        let time = history::block_time(&self.orders.index(), at)?;
+        Ok(self.closed_months.iter().find(|(times, _)| times.contains(&time)).map(|(_, log_size)| *log_size))
     }
 
     /// Returns the main code of a product's medicine.

@@ -10,6 +10,7 @@ pub mod dispensings;
 pub mod export;
 pub(crate) mod handovers;
 mod holding;
+mod late_sales;
 mod movements;
 mod origin;
 mod page;

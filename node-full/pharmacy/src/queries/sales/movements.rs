@@ -5,7 +5,7 @@
 
 use super::{
     batch_account::BatchAccount,
-    books::{Books, position},
+    books::{Books, LateSale, position},
     handovers::{self, Handover},
     holding::{Amount, Holding, difference},
     origin::{Origin, OriginReader, Purchase},
@@ -56,6 +56,8 @@ pub(super) struct MedicineHistory<'a> {
     pub(super) batches: BTreeMap<BatchKey, Batch>,
     /// The movements, oldest last.
     movements: Vec<Movement>,
+    /// The late sales, oldest last.
+    late_sales: Vec<&'a LateSale>,
     /// The number of cost changes that the replay has passed.
     applied: usize,
     /// The costs that corrections have given receipts so far.
@@ -139,8 +141,21 @@ impl<'a> MedicineHistory<'a> {
         let codes = books.links.products(medicine);
         let costs = EnteredCosts::read(&books.book.index(), books.member, &codes, &books.currency)?;
         let (prices, sizes, batches, movements, applied, corrected, taken_back) = Default::default();
-        let mut history =
-            Self { books, start, only, costs, prices, sizes, batches, movements, applied, corrected, taken_back };
+        let late_sales = books.late_sales.iter().filter(|it| codes.contains(&it.key.product)).collect();
+        let mut history = Self {
+            books,
+            start,
+            only,
+            costs,
+            prices,
+            sizes,
+            batches,
+            movements,
+            late_sales,
+            applied,
+            corrected,
+            taken_back,
+        };
         for code in &codes {
             history.prices.insert(code.clone(), books.prices(code)?);
         }
@@ -188,9 +203,26 @@ impl<'a> MedicineHistory<'a> {
     fn replay_before(&mut self, end: UnixMillis, post: &mut Post<'_>) -> Result<(), Problem> {
         while let Some(movement) = self.movements.pop_if(|movement| movement.row.time < end) {
             self.change_costs_before(movement.row.time, post)?;
+            self.sell_late_before(UnixMillis(movement.row.time.0 + 1), post)?;
             self.apply(&movement, post)?;
         }
+        self.sell_late_before(end, post)?;
         self.change_costs_before(end, post)
+    }
+
+    /// Moves packs between the returns and the sales, at the cost at which they were shipped.
+    fn sell_late_before(&mut self, end: UnixMillis, post: &mut Post<'_>) -> Result<(), Problem> {
+        let currency = &self.books.currency;
+        while let Some(sale) = self.late_sales.pop_if(|sale| sale.time < end) {
+            let key = batch_key(&sale.key, self.size(&sale.key)?.contents);
+            let Some(Batch { contents, account, .. }) = self.batches.get(&key) else { continue };
+            let units = sale.packs * signed(contents.size());
+            let amount = account.removed_value(Position::Log(sale.shipment.0), units);
+            let price = sale.price.and_then(|it| Price::new(it, currency, None).unit_value(*contents, currency));
+            post(&key, None, Posting::Return(units, difference(Some(0), amount)))?;
+            post(&key, None, Posting::Shipment(-units, amount, price))?;
+        }
+        Ok(())
     }
 
     fn apply(&mut self, movement: &Movement, post: &mut Post<'_>) -> Result<(), Problem> {
@@ -299,10 +331,10 @@ impl<'a> MedicineHistory<'a> {
     /// Reads the cards backwards from the end of the period, and takes each movement off its batch's stock.
     fn read_back(&mut self, codes: &[ProductCode]) -> Result<(), Problem> {
         let Books { book, times, .. } = self.books;
-        // A correction in the period needs its receipt, however old that is.
+        // A correction in the period needs its receipt or its shipment, however old that is.
         let amended = self.costs.amendments().filter(|(time, ..)| (self.start..times.end).contains(time));
         let received = amended.map(|(.., it)| UnixMillis(it.received_ms.saturating_sub(MAX_CLOCK_SKEW_MS)));
-        let start = received.fold(self.start, UnixMillis::min);
+        let start = received.chain(self.late_sales.iter().map(|it| it.shipped)).fold(self.start, UnixMillis::min);
         let mut cards: Vec<_> = codes.iter().map(|code| book.card_before(code, times.end).peekable()).collect();
         loop {
             // An error has no order and comes first.

@@ -138,7 +138,7 @@ impl OriginReader<'_> {
         let mut counts = BTreeMap::new();
         for (pack, units) in self.packs_of_row(returned, at)? {
             if let Some(left_at) = origin.last_sending(&pack)? {
-                *counts.entry(terms.read(&pack, left_at)?).or_default() += units;
+                *counts.entry(terms.read(&pack, left_at, at)?).or_default() += units;
             }
         }
         Ok(counts)
@@ -150,11 +150,11 @@ impl OriginReader<'_> {
         let mut terms = TermsReader::new(self.books, &index, &self.row.key.product);
         let items = match history::act_at(&index, at)? {
             act @ Act::Return(_) => items::affected_by(&act),
-            _ => terms.received_on_order(at.0)?.keys().cloned().map(CanonicalItem::Pack).collect(),
+            _ => terms.received_on_order(at)?.keys().cloned().map(CanonicalItem::Pack).collect(),
         };
         let mut counts = BTreeMap::new();
         for (pack, units) in self.packs_of_row(items, at)? {
-            *counts.entry(terms.read(&pack, at.0)?).or_default() += units;
+            *counts.entry(terms.read(&pack, at.0, at)?).or_default() += units;
         }
         Ok(counts)
     }

@@ -6,6 +6,7 @@
 use super::{
     books::Books,
     closing::{self, ClosedMonth},
+    late_sales,
     statement::{Statement, Sum},
     types::{MonthClose, NewMonthClose, StockValue, ValueColumns, ValueFigure, ValueRow, ValueSum},
 };
@@ -164,8 +165,9 @@ impl<'a> Report<'a> {
             closing::statement(&self.node.view(), (self.member, period.from))?
         } else {
             let mut books = Books::open(self.node, self.member, period, None)?;
-            books.medicines.retain(|product, _| self.shows(product));
             books.closed_months = self.closed_months.iter().map(|(it, size)| (it.times(self.node), *size)).collect();
+            late_sales::add_to(&mut books)?;
+            books.medicines.retain(|product, _| self.shows(product));
             Statement::compute(&books)?
         };
         Ok(statement.regrouped(&self.links))

@@ -4,7 +4,7 @@ mod batch;
 pub mod expiry;
 pub mod late_move;
 mod lines;
-mod order;
+pub mod order;
 pub mod pack_size;
 pub mod receipt;
 pub(crate) mod recorded_size;

@@ -1,19 +1,59 @@
-//! Takes a receipt off its order, or puts it on one.
+//! Takes a delivery off its order, or puts it on one.
 
-use super::{lines::refusal, scanned};
+use super::scanned;
 use crate::{
     domain::{
-        stock::counted::service::{batch::signed, writer::JournalWriter},
-        trade::service::orders::receipts::Purchase,
+        stock::{
+            counted::service::{batch::signed, writer::JournalWriter},
+            notes::MovementNote,
+        },
+        trade::{
+            service::orders::{self, receipts::Purchase},
+            types::orders::{OrderAssignment, PurchaseOrder},
+        },
     },
-    workflows::goods_in::{
-        service::execution::packs_id,
-        types::{GoodsReceipt, ReceiptAction},
+    workflows::{
+        goods_in::{
+            service::{arrived::item_of, execution::packs_id},
+            types::{DeliveryLine, GoodsReceipt, ReceiptAction},
+        },
+        recalls::service::journeys::Journeys,
     },
 };
-use medproof_core::hash::Digest;
-use medproof_platform::api::{names, problem::Problem};
+use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
+use medproof_platform::{
+    api::{invalid, names, problem::Problem},
+    history,
+};
+use medproof_rules::body::number;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Puts a delivery that has no goods receipt on the order with this number or ID, or takes it off again.
+pub fn assign(node: &Node, member: MemberId, name: &str, request: &OrderAssignment) -> Result<PurchaseOrder, Problem> {
+    let purchase = Purchase::find(node, member, name)?;
+    let view = node.view();
+    let index = &LedgerIndex::new(&view);
+    let refusal = |cause| invalid::value("code", &request.code, cause);
+    let line = DeliveryLine { code: request.code.clone(), ..DeliveryLine::default() };
+    let Some(ItemReference::Pack(pack)) = item_of(index, &line) else {
+        return Err(refusal("invalid.order-assign-pack"));
+    };
+    let mut last = None;
+    for (at, kind) in Journeys::new(index).events(&index.paths().pack(&pack))? {
+        if kind == number::RECEIVE && index.sender(kind, at)? == member {
+            last = Some(at);
+        }
+    }
+    let at = last.ok_or_else(|| refusal("invalid.order-assign-pack"))?;
+    if goods_receipt_of(index, member, at)?.is_some() {
+        return Err(invalid::parameter("code").because("invalid.order-assign-receipt"));
+    }
+    let change = if request.undo { Purchase::unassign } else { Purchase::assign };
+    node.db().write(member, |tx| change(&purchase, tx, &BTreeSet::from([at])))?;
+    node.local_changes().note(member, LocalChange::Orders);
+    orders::show(node, member, name)
+}
 
 /// Makes the goods of the receipt with this ID outstanding again.
 pub(super) fn take_off(
@@ -23,6 +63,7 @@ pub(super) fn take_off(
 ) -> Result<(), Problem> {
     let scanned = purchase.unlink_packs(journal.tx, &packs_id(journal.booking.member, id))?;
     scanned.into_iter().try_for_each(|(product, packs)| purchase.book_correction(journal.tx, (product, -packs)))?;
+    ledger_receipts(journal, (id, receipt))?.map_or(Ok(()), |events| purchase.unassign(journal.tx, &events))?;
     book_counted(journal, receipt, purchase, -1)
 }
 
@@ -32,6 +73,7 @@ pub(super) fn put_on(
     (id, receipt): (&Digest, &GoodsReceipt),
     purchase: &Purchase,
 ) -> Result<(), Problem> {
+    ledger_receipts(journal, (id, receipt))?.map_or(Ok(()), |events| purchase.assign(journal.tx, &events))?;
     book_counted(journal, receipt, purchase, 1)?;
     let mut packs = BTreeSet::new();
     for line in receipt.lines.iter().filter(|line| line.action == ReceiptAction::Record && line.packs > 0) {
@@ -55,14 +97,38 @@ fn book_counted(
     purchase: &Purchase,
     sign: i64,
 ) -> Result<(), Problem> {
-    for line in receipt.lines.iter().filter(|line| line.packs > 0) {
-        if line.action == ReceiptAction::Receive {
-            return Err(refusal(line, "invalid.receipt-order-serials"));
-        }
-        if line.action == ReceiptAction::Count {
-            let batch = (names::product(&line.product)?, names::lot(&line.lot)?);
-            purchase.book_batch_correction(journal.tx, batch, sign * signed(line.packs))?;
-        }
+    for line in receipt.lines.iter().filter(|line| line.action == ReceiptAction::Count && line.packs > 0) {
+        let batch = (names::product(&line.product)?, names::lot(&line.lot)?);
+        purchase.book_batch_correction(journal.tx, batch, sign * signed(line.packs))?;
     }
     Ok(())
+}
+
+/// Finds the events with which a goods receipt has received members' packs, if it lists any.
+fn ledger_receipts(
+    journal: &JournalWriter<'_>,
+    (id, receipt): (&Digest, &GoodsReceipt),
+) -> Result<Option<BTreeSet<LeafIndex>>, Problem> {
+    let index = &journal.index;
+    let lines = receipt.lines.iter().filter(|line| line.action == ReceiptAction::Receive && line.packs > 0);
+    let batches = BTreeSet::from_iter(lines.map(|line| (&line.product, &line.lot)));
+    let mut journeys = Journeys::new(index);
+    let mut events = BTreeSet::new();
+    for (product, lot) in &batches {
+        index.each_pack(&names::product(product)?, &[names::lot(lot)?], |path, _| {
+            events.extend(journeys.events(path)?.into_iter().filter(|it| it.1 == number::RECEIVE).map(|it| it.0));
+            Ok(())
+        })?;
+    }
+    let mut own = BTreeSet::new();
+    for at in events {
+        own.extend((goods_receipt_of(index, journal.booking.member, at)? == Some(*id)).then_some(at));
+    }
+    Ok((!batches.is_empty()).then_some(own))
+}
+
+/// Returns the ID of the member's goods receipt that has sent the event `at`.
+fn goods_receipt_of(index: &LedgerIndex<'_>, member: MemberId, at: LeafIndex) -> Result<Option<Digest>, Problem> {
+    let note = MovementNote::find(index.view(), member, &history::body_at(index, at)?.idempotency)?;
+    Ok(if let Some(MovementNote::Receipt(_, id)) = note { Some(Digest(id)) } else { None })
 }

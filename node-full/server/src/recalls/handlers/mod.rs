@@ -75,7 +75,7 @@ pub(crate) async fn complete(
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     let caller = context.caller()?;
-    Ok(response::json(&block_in_place(|| service::progress::complete(&app.node, &app.records, caller, &request))?))
+    Ok(response::json(&service::progress::complete(&app.node, &app.records, caller, &request).await?))
 }
 
 /// Closes a recall.

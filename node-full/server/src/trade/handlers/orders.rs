@@ -15,9 +15,12 @@ use axum::{
 };
 use clap::ValueEnum;
 use medproof_core::identity::MemberId;
-use medproof_pharmacy::domain::trade::{
-    service::{orders, orders::view::OrderQuery},
-    types::orders::OrderStatus,
+use medproof_pharmacy::{
+    domain::trade::{
+        service::{orders, orders::view::OrderQuery},
+        types::orders::OrderStatus,
+    },
+    workflows::corrections,
 };
 use medproof_platform::api::{invalid, problem::Problem};
 use schemars::JsonSchema;
@@ -92,6 +95,18 @@ pub(crate) async fn cancel(
     Ok(response::json(
         &orders::cancel(app.submitter(), &request::member_request(&context)?, &name, &cancellation).await?,
     ))
+}
+
+/// Counts a delivery for an order afterwards.
+pub(crate) async fn assign(
+    State(app): State<SharedState>,
+    context: MemberContext,
+    Path(name): Path<String>,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let assignment = request::json(&context, &bytes)?;
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| corrections::order::assign(&app.node, member, &name, &assignment))?))
 }
 
 /// Issues an invoice for an order.

@@ -59,6 +59,18 @@ pub struct CancelOrderRequest {
     pub reason: Option<String>,
 }
 
+/// A request to count a delivery for an order that neither its shipment nor its receipt names.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct OrderAssignment {
+    /// The code of one of its packs. It stands for all of the supplier's packs that were received with it.
+    pub code: String,
+    /// Takes the delivery off the order again.
+    #[serde(default)]
+    pub undo: bool,
+}
+
 /// An order with its progress.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct PurchaseOrder {

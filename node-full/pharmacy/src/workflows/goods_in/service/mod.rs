@@ -10,7 +10,7 @@
 
 pub mod adapters;
 mod advices;
-mod arrived;
+pub(crate) mod arrived;
 mod checks;
 mod contracts;
 mod controlled;

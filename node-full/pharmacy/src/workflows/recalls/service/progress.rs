@@ -32,10 +32,8 @@ pub async fn current(
         let scope = Scope::find(&LedgerIndex::new(&node.view()), caller.member, (product, lot))?;
         Ok(if sees_all(node, caller, &scope)? { OrderedRecall::find(node, &scope.target)? } else { None })
     })?;
-    if let Some(recall) = followed {
-        recall.refresh(node).await?;
-    }
-    block_in_place(|| progress(node, records, caller, product, lot))
+    let since_ms = if let Some(recall) = followed { recall.refresh(node).await? } else { 0 };
+    block_in_place(|| read(node, records, caller, (product, lot), since_ms))
 }
 
 /// Returns the progress for a lot or product. A regulator and the issuer see all holders, others only themselves.
@@ -45,6 +43,17 @@ pub fn progress(
     caller: &Caller,
     product: &ProductCode,
     lot: Option<&Lot>,
+) -> Result<RecallProgress, Problem> {
+    read(node, records, caller, (product, lot), 0)
+}
+
+/// Reads the progress, and marks the responses from before `since_ms` as outdated.
+fn read(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    (product, lot): (&ProductCode, Option<&Lot>),
+    since_ms: u64,
 ) -> Result<RecallProgress, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
@@ -63,7 +72,7 @@ pub fn progress(
         let is_own = member == caller.member;
         let reported = match (&recall, served.contains(&member) || is_own) {
             (Some(recall), true) => Some(recall.response((node, records), member, Some((&scope, packs)))?),
-            (Some(recall), false) => recall.received(&view, member, packs)?,
+            (Some(recall), false) => recall.received(&view, member, packs, since_ms)?,
             (None, true) => Some(scope.holder((node, records), (member, packs), is_own)?),
             (None, false) => None,
         };
@@ -71,7 +80,8 @@ pub fn progress(
         if is_own {
             holder.lost_dispensings = lost::list(&index, member, product, lot.map(Lot::as_str))?;
         }
-        holders.extend((!sees_all || holder.is_affected() || holder.collection.is_none()).then_some(holder));
+        let is_unknown = holder.collection.is_none() || holder.is_outdated;
+        holders.extend((!sees_all || holder.is_affected() || is_unknown).then_some(holder));
     }
     Ok(RecallProgress {
         product: names::product_text(&scope.target.0),
@@ -84,12 +94,22 @@ pub fn progress(
 }
 
 /// Declares the work of the caller's member complete. None of its stock may be left on a shelf.
-pub fn complete(
+pub async fn complete(
     node: &Node,
     records: &PatientRecordStore,
     caller: &Caller,
     request: &RecallEnding,
 ) -> Result<RecallProgress, Problem> {
+    let (product, lot) = block_in_place(|| declare(node, records, caller, request))?.target;
+    current(node, records, caller, (&product, lot.as_ref())).await
+}
+
+fn declare(
+    node: &Node,
+    records: &PatientRecordStore,
+    caller: &Caller,
+    request: &RecallEnding,
+) -> Result<OrderedRecall, Problem> {
     let recall = ordered(node, caller, request)?;
     let own = recall.response((node, records), caller.member, None)?;
     if let Some(left) = own.collection.map(|it| it.uncollected).filter(|left| *left > 0) {
@@ -102,7 +122,7 @@ pub fn complete(
         let completion = (node.clock().now().0, responses::open_calls(&own));
         node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;
     }
-    progress(node, records, caller, &recall.target.0, recall.target.1.as_ref())
+    Ok(recall)
 }
 
 /// Closes a recall on the ledger. Its goods stay blocked.
@@ -115,17 +135,16 @@ pub async fn close(
     let node = submitter.node;
     let recall = block_in_place(|| ordered(node, call.caller, request))?;
     let (product, lot) = &recall.target;
-    let read = || block_in_place(|| progress(node, records, call.caller, product, lot.as_ref()));
     if recall.closed_ms.is_none() {
         if !request.confirmed {
             // A holder may have found stock or a patient since its declaration was fetched.
             let silent = recall.fetch_all(node).await?;
-            let holders = read()?.holders;
+            let holders = block_in_place(|| progress(node, records, call.caller, product, lot.as_ref()))?.holders;
             require_no_gaps(&holders, (holders.iter().filter(|it| it.completed_ms.is_none()).count(), silent))?;
         }
         call.submit(submitter, Act::RecallClose(RecallClose { product: product.clone(), lot: lot.clone() })).await?;
     }
-    read()
+    current(node, records, call.caller, (product, lot.as_ref())).await
 }
 
 /// Asks for a confirmation if anything is left to do, and names all that it would waive. `unfinished` holders have not

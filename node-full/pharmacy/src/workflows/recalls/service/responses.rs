@@ -65,13 +65,14 @@ impl OrderedRecall {
     }
 
     /// Has the responses fetched again, also if the recall is closed or the reader is new. Waits briefly for those that
-    /// would otherwise be shown with old figures.
-    pub(super) async fn refresh(&self, node: &Node) -> Result {
+    /// would otherwise be shown with old figures. Returns the time before which a response is outdated.
+    pub(super) async fn refresh(&self, node: &Node) -> Result<u64> {
         let since_ms = node.clock().now().0.saturating_sub(MAX_AGE_MS);
         if FOLLOWED.get(&node.view(), &self.position)?.is_none_or(|asked_ms| asked_ms < since_ms) {
             self.ask(node)?;
         }
-        self.wait(node, REFRESH_TIMEOUT, |last| last.is_some_and(|it| it.time_ms < since_ms)).await.map(drop)
+        self.wait(node, REFRESH_TIMEOUT, |last| last.is_some_and(|it| it.time_ms < since_ms)).await?;
+        Ok(since_ms)
     }
 
     /// Has every other node's response fetched now. Returns the number of members that have not answered in time.
@@ -109,17 +110,23 @@ impl OrderedRecall {
         }
     }
 
-    /// Returns the response from a member's own node, unless the ledger shows more packs on its shelves.
+    /// Returns the response from a member's own node, unless the ledger shows more packs on its shelves. It is outdated
+    /// if it came before `since_ms`.
     pub(super) fn received(
         &self,
         rows: &impl Readable,
         member: MemberId,
         on_ledger: RecallCounts,
+        since_ms: u64,
     ) -> Result<Option<HolderProgress>> {
         let on_shelf = |packs: RecallCounts| packs.on_hand.saturating_add(packs.in_transit);
         let found =
             RECEIVED.get(rows, &(self.position, member))?.filter(|it| on_shelf(it.holder.packs) >= on_shelf(on_ledger));
-        Ok(found.map(|it| HolderProgress { reported_ms: Some(it.time_ms), ..it.holder }))
+        Ok(found.map(|it| HolderProgress {
+            reported_ms: Some(it.time_ms),
+            is_outdated: it.time_ms < since_ms,
+            ..it.holder
+        }))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Finds the returned goods that went to a supplier outside the network.
 //!
-//! Surplus from before the recall may have been sold again, so it is not collected. The rest is, and no member counts it again.
+//! Surplus from before the recall may have been sold again, so it is not collected. Nor are a member's goods that left without
+//! its knowledge, as after a mistyped name. The rest is, and no member counts it again.
 
 use super::{
     journeys::{Journey, Journeys},
@@ -14,7 +15,7 @@ use crate::{
             service::{
                 HELD_RETURNS,
                 corrections::{Correction, Moment},
-                journal, totals,
+                journal, return_orders, totals,
             },
             types::EntryKind,
         },
@@ -29,11 +30,12 @@ use medproof_rules::{
     ItemId,
     body::{OUTSIDE, number},
 };
+use std::collections::BTreeMap;
 
 /// The returned packs that no member has got back.
 #[derive(Clone, Copy, Default)]
 pub(super) struct OutsideReturns {
-    /// Sent back before the recall, and without a fault.
+    /// Sent back before the recall and without a fault, or to a company that did not supply them.
     pub(super) surplus: u64,
     pub(super) collected: u64,
 }
@@ -44,6 +46,7 @@ pub(super) fn recorded(node: &Node, member: MemberId, scope: &Scope) -> Result<O
     let index = LedgerIndex::new(&view);
     let mut journeys = Journeys::new(&index);
     let recalled_ms = recalled_ms(node, member, scope)?;
+    let mut counts = OutsideReturns::default();
     let mut returns = Vec::new();
     for (product, lots) in &scope.batches {
         index.each_pack(product, lots, |path, leaf| {
@@ -55,12 +58,19 @@ pub(super) fn recorded(node: &Node, member: MemberId, scope: &Scope) -> Result<O
             {
                 let resalable = left_network.filter(|_| leaf.is_returned_outside());
                 let time = resalable.map(|(_, at)| history::block_time(&index, at)).transpose()?;
-                returns.push((pack, time.is_some_and(|time| time.0 < recalled_ms)));
+                let is_members = !index.is_recorded(&index.paths().product(product))?
+                    && !scope.issuers.contains(&member)
+                    && history::receipts_from_outside(&index, path)?.is_empty()
+                    && journeys.events(path)?.iter().any(|(_, kind)| *kind == number::SHIP);
+                if is_members {
+                    counts.surplus += 1;
+                } else {
+                    returns.push((pack, time.is_some_and(|time| time.0 < recalled_ms)));
+                }
             }
             Ok(())
         })?;
     }
-    let mut counts = OutsideReturns::default();
     for (pack, is_surplus) in returns {
         let receipt = BY_PACK.get(&view, &(member, pack))?.map(|it| RECEIPTS.require(&view, &(member, it)));
         let order = receipt.transpose()?.and_then(|it| it.receipt.order);
@@ -77,7 +87,9 @@ pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<Ou
     let mut surplus = 0;
     let mut collected = 0;
     for (product, lot) in scope.lots() {
-        for entry in totals::of_batch(&view, (member, product.clone(), lot.clone())) {
+        let batch = (member, product.clone(), lot.clone());
+        let mut without_order = BTreeMap::new();
+        for entry in totals::of_batch(&view, batch.clone()) {
             let entry = entry?;
             if entry.kind != EntryKind::SupplierReturn || entry.sale().is_some() {
                 continue;
@@ -87,8 +99,14 @@ pub(super) fn counted(node: &Node, member: MemberId, scope: &Scope) -> Result<Ou
                 let is_surplus = Moment::time_of(&view, member, &entry)? < recalled_ms
                     && !HELD_RETURNS.contains(&view, &(member, original.number))?;
                 *(if is_surplus { &mut surplus } else { &mut collected }) -= entry.change;
+                if !is_surplus && original.details.order.is_none() {
+                    *without_order.entry(original.details.supplier).or_default() -= entry.change;
+                }
             }
         }
+        let unannounced = return_orders::unannounced(node, batch, without_order)?;
+        surplus += unannounced;
+        collected -= unannounced;
     }
     let [surplus, collected] = [surplus, collected].map(|count| u64::try_from(count).unwrap_or(0));
     Ok(OutsideReturns { surplus, collected })

@@ -60,6 +60,9 @@ pub struct HolderProgress {
     /// The time at which its figures came from another node, in Unix ms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported_ms: Option<u64>,
+    /// Whether its node has not answered this request, so that it may have found more stock or patients since `reported_ms`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_outdated: bool,
     /// The time at which it declared its work complete, in Unix ms. New stock or patients end that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub completed_ms: Option<u64>,

@@ -26,7 +26,7 @@ mod quantities;
 mod replacements;
 pub mod requests;
 pub(crate) mod restatement;
-mod return_orders;
+pub(crate) mod return_orders;
 pub(crate) mod returned_boxes;
 mod returned_units;
 pub(crate) mod reversal;

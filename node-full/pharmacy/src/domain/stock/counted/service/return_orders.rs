@@ -12,18 +12,19 @@ use crate::domain::{
     stock::{
         counted::types::{EntryKind, JournalEntry},
         late::LateEntry,
-        notes::{CORRECTED_ORDERS, RECEIPT_OF_ENTRY},
+        notes::{CORRECTED_ORDERS, CORRECTED_SUPPLIERS, RECEIPT_OF_ENTRY},
     },
-    trade::service::orders::receipts::Purchase,
+    trade::service::orders::{is_same_name, receipts::Purchase},
 };
 use medproof_basics::db::Readable;
 use medproof_core::{
     hash::Digest,
-    identity::{MemberId, PackId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::number;
+use std::collections::BTreeMap;
 
 /// The orders under which a batch came, newest first, each with its number.
 type Purchases = Vec<(String, Purchase)>;
@@ -86,6 +87,57 @@ pub(super) fn is_from_member(node: &Node, member: MemberId, line: &BookedLine) -
     let has_seller = |number: &String| Purchase::find(node, member, number).is_ok_and(|it| it.seller().is_some());
     Ok((!numbers.is_empty() && numbers.iter().all(|it| it.as_ref().is_some_and(has_seller)))
         || origin(node, member, line)?.map_or(Ok(false), |pack| came_on_ledger(node, member, &pack))?)
+}
+
+/// Counts the packs among a batch's `returns` on no order, each with its recipient, that must be a member's goods: no
+/// receipt from that recipient explains them.
+pub(crate) fn unannounced(
+    node: &Node,
+    batch: (MemberId, ProductCode, Lot),
+    returns: BTreeMap<Option<String>, i64>,
+) -> Result<i64, Problem> {
+    let (member, product, lot) = &batch;
+    if returns.values().all(|packs| *packs <= 0) {
+        return Ok(0);
+    }
+    let view = node.view();
+    let has_seller = |number: &String| Purchase::find(node, *member, number).is_ok_and(|it| it.seller().is_some());
+    let mut has_members_goods = false;
+    let mut others = BTreeMap::<Option<String>, i64>::new();
+    for entry in totals::of_batch(&view, batch.clone()) {
+        let entry = entry?;
+        if entry.kind != EntryKind::Receipt || entry.details.serial.is_some() {
+            continue;
+        }
+        let receipt = RECEIPT_OF_ENTRY.get(&view, &(*member, entry.number))?;
+        let corrected = receipt.map_or(Ok(None), |id| CORRECTED_SUPPLIERS.get(&view, &(*member, id)))?;
+        let supplier = corrected.or_else(|| entry.details.supplier.clone());
+        let packs = entry.change;
+        if order_of(&view, *member, entry)?.as_ref().is_some_and(has_seller) {
+            has_members_goods = true;
+        } else {
+            *others.entry(supplier).or_default() += packs;
+        }
+    }
+    if !has_members_goods
+        && (!others.is_empty()
+            || !Purchase::with_dispensed(node, *member, (product, lot), None)?.iter().any(has_seller))
+    {
+        return Ok(0);
+    }
+    let mut unexplained = 0;
+    // Returns that name their recipient come first.
+    for (recipient, mut packs) in returns.into_iter().rev() {
+        for (supplier, left) in others.iter_mut().rev() {
+            if recipient.as_ref().zip(supplier.as_ref()).is_none_or(|(one, other)| is_same_name(one, other)) {
+                let explained = packs.min(*left).max(0);
+                *left -= explained;
+                packs -= explained;
+            }
+        }
+        unexplained += packs;
+    }
+    Ok(unexplained)
 }
 
 /// Returns the order of a receipt's entry, which a correction may have changed.

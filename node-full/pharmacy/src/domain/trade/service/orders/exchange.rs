@@ -55,7 +55,7 @@ impl DocumentKind for TradeDocuments<'_> {
         let is_stored = self.0.db().write(index::SCOPE, |tx| {
             let is_stored = documents::insert_exported(tx, &access.commitment, document)?;
             if is_stored {
-                index::document_arrived(tx, &access.readers, LeafIndex(step.position))?;
+                index::document_arrived(tx, &access.readers, LeafIndex(step.position), &access.commitment)?;
             }
             Result::Ok(is_stored)
         })?;

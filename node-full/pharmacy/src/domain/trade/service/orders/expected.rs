@@ -85,8 +85,12 @@ fn open_purchases(
 pub(super) fn has_name(index: &LedgerIndex<'_>, supplier: &Supplier, name: &str) -> Result<bool, Problem> {
     let info = supplier.member.map(|member| index.member(MemberId(member))).transpose()?.flatten();
     let mut names = info.iter().flat_map(|info| [&info.name_zh, &info.name_en]).chain(&supplier.name);
-    let wanted = normalized(name);
-    Ok(names.any(|own| !normalized(own).is_disjoint(&wanted)))
+    Ok(names.any(|own| is_same_name(own, name)))
+}
+
+/// Returns true if two names of a supplier have a spelling in common.
+pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
+    !normalized(one).is_disjoint(&normalized(other))
 }
 
 /// Returns a name's spellings in lower case, without spaces and full-width forms.

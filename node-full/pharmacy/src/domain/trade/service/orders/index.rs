@@ -3,7 +3,7 @@
 use super::{
     document::OrderDocument,
     open,
-    store::{OUTSIDE_ORDERS, OutsideOrder},
+    store::{ASSIGNED, Booking, OUTSIDE_ORDERS, OutsideOrder, REASSIGNMENTS},
 };
 use crate::domain::trade::service::{parties, parties::KINDS};
 use medproof_basics::{
@@ -20,12 +20,14 @@ use medproof_core::{
     identity::{Day, MemberId},
     log::LeafIndex,
 };
-use medproof_ledger::{documents, index::LedgerIndex, node::Node};
+use medproof_ledger::{documents, index::LedgerIndex, items::affected_by, node::Node};
 use medproof_platform::{
     history,
     projection::{Cursor, Projected, Projection, events_of},
 };
-use medproof_rules::body::{TradeId, TradeStep, number};
+use medproof_rules::body::{Act, Receive, TradeId, TradeStep, number};
+use serde::Deserialize;
+use serde_json::Value;
 
 /// The orders and the ledger at one moment.
 pub(crate) struct Orders {
@@ -33,7 +35,7 @@ pub(crate) struct Orders {
     pub(super) today: Day,
 }
 
-/// The projection of trade steps and returns into the index.
+/// The projection of trade steps, receipts and returns into the index.
 pub struct OrderIndex;
 
 /// The facts about an order that the index holds. The lines are loaded on demand.
@@ -82,7 +84,7 @@ impl Orders {
         Ok(Self { rows: Projected::read(node, &[&OrderIndex])?, today: node.today() })
     }
 
-    pub(super) fn index(&self) -> LedgerIndex<'_> {
+    pub(crate) fn index(&self) -> LedgerIndex<'_> {
         self.rows.index()
     }
 
@@ -175,7 +177,8 @@ impl Projection for OrderIndex {
     }
 
     fn positions(&self, index: &LedgerIndex<'_>, first: u64, limit: usize) -> Result<Vec<u64>> {
-        let kinds = [&KINDS[..], &[number::RETURN, number::RETURN_OUTSIDE, number::TAKE_BACK]].concat();
+        let kinds =
+            [&KINDS[..], &[number::RECEIVE, number::RETURN, number::RETURN_OUTSIDE, number::TAKE_BACK]].concat();
         events_of(index, &kinds, first, limit)
     }
 
@@ -185,6 +188,9 @@ impl Projection for OrderIndex {
         if let Some((step, commitments)) = parties::read(&event) {
             note_if_missing(tx, position, &event)?;
             return add_step(tx, position, &event, &step, commitments.first().copied());
+        }
+        if event.head().kind == number::RECEIVE {
+            return add_receipt(tx, index, position, &event);
         }
         RETURNS.insert(tx, &(event.head().member, position), &())?;
         open::reopen_for_return(tx, index, position, &event)
@@ -219,7 +225,12 @@ pub(super) fn add_outside(tx: &Transaction<'_>, id: TradeId, order: &OutsideOrde
 }
 
 /// Notes that the document of the step at `position` has been stored. `tx` must have the scope [`SCOPE`].
-pub(super) fn document_arrived(tx: &Transaction<'_>, parties: &[MemberId], position: LeafIndex) -> Result {
+pub(super) fn document_arrived(
+    tx: &Transaction<'_>,
+    parties: &[MemberId],
+    position: LeafIndex,
+    commitment: &Digest,
+) -> Result {
     for party in parties.iter().copied() {
         let Some(id) = MISSING.get(tx, &(party, position))? else { continue };
         MISSING.remove(tx, &(party, position))?;
@@ -227,6 +238,7 @@ pub(super) fn document_arrived(tx: &Transaction<'_>, parties: &[MemberId], posit
         if parties::is_statement(id) {
             open::mark(tx, &head, Digest(id.0))?;
             FLOW_CHANGES.insert(tx, &(head.id, None), &Digest(id.0))?;
+            note_assigned(tx, &head, position, documents::read(tx, commitment)?)?;
         }
         head.document(tx)?.map_or(Ok(()), |document| add_number(tx, &head, &document))?;
     }
@@ -306,6 +318,7 @@ fn add_step(
         }
         // A despatch advice from the buyer announces a return, not a delivery of the order.
         Some(head) if header.kind != number::DESPATCH_ADVICE || head.seller == Some(header.member) => {
+            note_assigned(tx, &head, position, document.filter(|_| parties::is_statement(step.trade)))?;
             let is_sale = header.kind == number::SALE && head.seller == Some(header.member);
             let sale = commitment.filter(|_| is_sale).map(|commitment| (header.day, commitment));
             LATER_STEPS.insert(tx, &(head.id, position), &(step.trade, sale))?;
@@ -313,6 +326,31 @@ fn add_step(
         }
         _ => Ok(()),
     }
+}
+
+/// Notes the receipts that the statement `at` puts on its order or takes off, so that the seller finds them.
+fn note_assigned(tx: &Transaction<'_>, head: &OrderHead, at: LeafIndex, statement: Option<Value>) -> Result {
+    let bookings = statement.and_then(|it| Vec::<Booking>::deserialize(it.get("bookings")?).ok());
+    let Some((seller, bookings)) = head.seller.zip(bookings) else { return Ok(()) };
+    for receipt in bookings.into_iter().flat_map(|it| it.assigned).map(LeafIndex).filter(|it| *it < at) {
+        ASSIGNED.insert(tx, &(receipt, head.id), &())?;
+        REASSIGNMENTS.insert(tx, &(seller, at, receipt), &())?;
+    }
+    Ok(())
+}
+
+/// Notes a receipt that names an order, unless all its shipments do so too.
+fn add_receipt(tx: &Transaction<'_>, index: &LedgerIndex<'_>, at: LeafIndex, event: &Event) -> Result {
+    let act @ Act::Receive(Receive { trade: Some(step), .. }) = &history::act_of(event)? else { return Ok(()) };
+    let Some(seller) = order_of(tx, *step)?.and_then(|head| head.seller) else { return Ok(()) };
+    for shipment in history::last_journeys(index, &affected_by(act), at)? {
+        if let Act::Ship(ship) = history::act_at(index, shipment)?
+            && !ship.trade.map_or(Ok(false), |step| ORDER_OF_STEP.contains(tx, &step))?
+        {
+            return REASSIGNMENTS.insert(tx, &(seller, at, at), &());
+        }
+    }
+    Ok(())
 }
 
 fn add_head(tx: &Transaction<'_>, id: TradeId, stored: &StoredHead) -> Result<OrderHead> {

@@ -3,6 +3,7 @@
 //! An order between members is an `order` step on the ledger with a private document. An order to an outside supplier
 //! exists only in this node's rows. No status is stored: it is derived from shipments, receipts and returns.
 
+mod assignment;
 mod compare;
 pub mod credit_notes;
 mod credited_returns;
@@ -43,6 +44,7 @@ use crate::domain::trade::{
 pub(crate) use document::amount;
 pub use document::checked_text;
 use document::{OrderDocument, text_field};
+pub(crate) use expected::is_same_name;
 pub use expected::{overdue, suggest};
 use index::{OrderHead, cancellation_id};
 use medproof_basics::{

@@ -98,8 +98,8 @@ pub fn book_return(
 /// An order that a member placed, read before a transaction that checks and books goods on it. That transaction must
 /// have the buyer's scope.
 pub(crate) struct Purchase {
-    orders: Orders,
-    order: Order,
+    pub(super) orders: Orders,
+    pub(super) order: Order,
 }
 
 /// Products with their quantities.
@@ -418,7 +418,7 @@ impl Purchase {
         Ok(packs)
     }
 
-    fn booking(&self, goods: Goods<'_>) -> Booking {
+    pub(super) fn booking(&self, goods: Goods<'_>) -> Booking {
         Booking {
             day: clock::format_day(self.orders.today),
             lines: goods.iter().map(|(product, quantity)| (product_text(product), *quantity)).collect(),
@@ -427,11 +427,12 @@ impl Purchase {
             override_reason: None,
             is_reserved: false,
             recorded: None,
+            assigned: Vec::new(),
         }
     }
 
     /// Stores a booking unless `request` already has a final one. Returns the ID under which it is stored.
-    fn book(&self, tx: &Transaction<'_>, request: &Digest, booking: &Booking) -> Result<Digest, Problem> {
+    pub(super) fn book(&self, tx: &Transaction<'_>, request: &Digest, booking: &Booking) -> Result<Digest, Problem> {
         let request = if *request == Digest::ZERO { Digest(keyring::random()?) } else { *request };
         let key = (self.order.head.id, request);
         if BOOKINGS.get(tx, &key)?.is_none_or(|stored| stored.is_reserved) {

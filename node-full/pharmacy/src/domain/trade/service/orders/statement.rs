@@ -92,7 +92,7 @@ impl Statement {
             own.bookings.extend(booked.map(|(_, it)| Booking { override_reason: None, ..it }));
         }
         if own.batches.is_empty() && own.bookings.is_empty() {
-            return Self::received(orders, &order.head, party);
+            return Self::received(orders, &order.head, party, u64::MAX);
         }
         let key = |code: &str| product_key(&orders.index(), party, &names::product(code)?);
         let lines = order.lines().unwrap_or_default().iter().map(|it| Ok((key(&it.product)?, &it.product)));
@@ -109,12 +109,13 @@ impl Statement {
         names::product(self.codes.get(code).map_or(code, String::as_str))
     }
 
-    fn received(orders: &Orders, head: &OrderHead, party: MemberId) -> Result<Self, Problem> {
+    /// Returns the newest statement that a party has sent before the log index `end`.
+    pub(super) fn received(orders: &Orders, head: &OrderHead, party: MemberId, end: u64) -> Result<Self, Problem> {
         let mut is_outdated = false;
         for row in index::LATER_STEPS.under(&orders.rows, &head.id).descending() {
             let ((_, position), (step, _)) = row?;
-            let event =
-                parties::is_statement(step).then(|| history::event_at(&orders.index(), position)).transpose()?;
+            let is_wanted = parties::is_statement(step) && position.0 < end;
+            let event = is_wanted.then(|| history::event_at(&orders.index(), position)).transpose()?;
             let step = event.filter(|it| it.head().member == party).as_ref().and_then(parties::read);
             let Some(commitment) = step.and_then(|(_, documents)| documents.first().copied()) else { continue };
             let document = documents::read(&orders.rows, &commitment)?;

@@ -1,7 +1,7 @@
 //! Counts the packs that were shipped, received and returned under an order.
 //!
 //! The counts come from the ledger and from the parties' statements, so both parties get the same figures. A shipment belongs to the order if it names
-//! the order or one of its steps. Its receipt, cancellation or return counts whether or not it names the order. A return that the seller sends
+//! the order or one of its steps, or if the buyer puts its receipt on it. Its receipt, cancellation or return counts whether or not it names the order. A return that the seller sends
 //! back again does not count.
 
 use super::{
@@ -14,6 +14,7 @@ use super::{
     statement::Statement,
     store,
     store::Booking,
+    unordered,
 };
 use crate::domain::trade::types::orders::OrderNote;
 use medproof_basics::{clock, db::Readable};
@@ -155,11 +156,18 @@ impl Tally {
         }
         let mut reader = MovementReader::new(index);
         reader.last_day = last_day;
-        for position in related_events(orders, order)? {
+        let mut assigned = store::assigned(tally.bookings.iter().map(|(_, it)| it));
+        // The other party's statement may name anything.
+        assigned.retain(|at| at.0 < orders.rows.position());
+        for position in related_events(orders, order, assigned.clone())? {
             let event = reader.event(position)?;
             let is_by_buyer = event.member == head.buyer;
             match &event.body.act {
                 _ if reader.is_too_late(&event) => {}
+                Act::Receive(_) if assigned.contains(&position) => {
+                    let packs = unordered::assignable(orders, &mut reader, head, &event)?;
+                    tally.packs.extend(packs.into_iter().map(|pack| (pack, true)));
+                }
                 Act::Ship(ship) if head.seller == Some(event.member) && ship.consignee == head.buyer => {
                     tally.add_shipment(orders, &mut reader, order, &event)?;
                 }
@@ -463,18 +471,23 @@ pub(super) fn revision(orders: &Orders, order: &Order) -> Result<u64, Problem> {
     }
     let arrived = head.steps.len() - orders.missing_steps(head)?;
     Ok(returns
-        + (arrived + related_events(orders, order)?.len() + store::bookings(&orders.rows, head.id)?.len()) as u64)
+        + (arrived
+            + related_events(orders, order, BTreeSet::new())?.len()
+            + store::bookings(&orders.rows, head.id)?.len()) as u64)
 }
 
-/// Returns the log indexes of the events that name the order or its steps, and of the buyer's later returns.
-fn related_events(orders: &Orders, order: &Order) -> Result<BTreeSet<LeafIndex>, Problem> {
+/// Adds the log indexes of the events that name the order or its steps, and of the buyer's later returns.
+fn related_events(
+    orders: &Orders,
+    order: &Order,
+    mut positions: BTreeSet<LeafIndex>,
+) -> Result<BTreeSet<LeafIndex>, Problem> {
     let mut trades = order.head.steps.clone();
     for shipment in store::shipments(&orders.rows, order.head.id)? {
         if !belongs_to_other_order(orders, Some(shipment), order)? {
             trades.push(shipment);
         }
     }
-    let mut positions = BTreeSet::new();
     for trade in trades {
         positions.extend(orders.index().of_trade(&trade.0)?);
     }

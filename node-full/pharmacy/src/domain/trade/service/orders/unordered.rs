@@ -1,7 +1,15 @@
-//! Finds the orders of a shipment that named none: those that it was received on, and those that it may be meant for.
+//! Finds the orders of a shipment that named none: those that it was received on, those that the buyer has put its receipt
+//! on afterwards, and those that it may be meant for.
 
-use super::{Order, expected, index::Orders, movement_reader::MovementReader};
+use super::{
+    Order, expected,
+    index::{OrderHead, Orders},
+    movement_reader::{LoggedEvent, MovementReader},
+    statement::Statement,
+    store,
+};
 use medproof_core::{
+    header::UnixMillis,
     identity::{MemberId, PackId, ProductCode},
     log::LeafIndex,
 };
@@ -10,11 +18,14 @@ use medproof_ledger::{
     node::Node,
 };
 use medproof_platform::{api::problem::Problem, history};
-use medproof_rules::body::{Act, TradeId};
-use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
+use medproof_rules::body::{Act, EventBody, TradeId};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
+    ops::Range,
+};
 
 /// Returns the packs of `product` in the shipment `at` that were received on an order to their sender, each with that
-/// order. Only receipts before the log index `end` count. The result is empty if the shipment has an order of its own.
+/// order. Only receipts and corrections before the log index `end` count. The result is empty if the shipment has an order of its own.
 pub(crate) fn received_on_order(
     orders: &Orders,
     at: LeafIndex,
@@ -40,9 +51,11 @@ pub(crate) fn received_on_order(
         let Some(next) = reader.next_movement(&item, at)?.filter(|it| it.position.0 < end) else { continue };
         let Act::Receive(receive) = &next.body.act else { continue };
         if let Entry::Vacant(new) = sales.entry(next.position) {
-            let head = receive.trade.map_or(Ok(None), |step| orders.of_step(step))?;
-            let sale = head.filter(|head| head.buyer == next.member && head.seller == Some(shipment.member));
-            new.insert(sale.map(|head| head.id));
+            let is_sale = |head: &OrderHead| head.buyer == next.member && head.seller == Some(shipment.member);
+            new.insert(match receive.trade.map_or(Ok(None), |step| orders.of_step(step))? {
+                Some(named) => is_sale(&named).then_some(named.id),
+                None => assigned_order(orders, next.position, end, is_sale)?,
+            });
         }
         if let Some(Some(order)) = sales.get(&next.position) {
             let packs = history::packs_at(index, vec![item], at)?.into_iter();
@@ -50,6 +63,82 @@ pub(crate) fn received_on_order(
         }
     }
     Ok(found)
+}
+
+/// Lists the events within `times` that may have changed the order of the seller's shipments, each with those shipments.
+pub(crate) fn reassignments(
+    orders: &Orders,
+    seller: MemberId,
+    times: &Range<UnixMillis>,
+) -> Result<BTreeMap<LeafIndex, BTreeSet<LeafIndex>>, Problem> {
+    let index = &orders.index();
+    let mut found = BTreeMap::<_, BTreeSet<_>>::new();
+    for key in store::REASSIGNMENTS.under(&orders.rows, &seller).descending().keys() {
+        let (_, at, receipt) = key?;
+        match history::block_time(index, at)? {
+            time if time < times.start => break,
+            time if time >= times.end => continue,
+            _ => {}
+        }
+        for shipment in history::last_journeys(index, &affected_by(&history::act_at(index, receipt)?), receipt)? {
+            if history::event_at(index, shipment)?.head().member == seller {
+                found.entry(at).or_default().insert(shipment);
+            }
+        }
+    }
+    Ok(found)
+}
+
+/// Finds the order on which the receipt `at` was, as of the log index `end`.
+fn assigned_order(
+    orders: &Orders,
+    at: LeafIndex,
+    end: u64,
+    is_sale: impl Fn(&OrderHead) -> bool,
+) -> Result<Option<TradeId>, Problem> {
+    for key in store::ASSIGNED.under(&orders.rows, &at).keys() {
+        let Some(head) = orders.of_step(key?.1)?.filter(&is_sale) else { continue };
+        let mut bookings = Vec::from_iter(store::bookings(&orders.rows, head.id)?.into_iter().map(|(_, it)| it));
+        // Only a statement has a place in the log.
+        if bookings.is_empty() || end < u64::MAX {
+            bookings = Statement::received(orders, &head, head.buyer, end)?.bookings;
+        }
+        if store::assigned(&bookings).contains(&at) {
+            return Ok(Some(head.id));
+        }
+    }
+    Ok(None)
+}
+
+/// Lists the packs that count for an order if the buyer puts `receipt` on it: those that came from its supplier, unless
+/// their shipment or the receipt names an order.
+pub(super) fn assignable(
+    orders: &Orders,
+    reader: &mut MovementReader<'_>,
+    head: &OrderHead,
+    receipt: &LoggedEvent,
+) -> Result<Vec<PackId>, Problem> {
+    let mut packs = Vec::new();
+    let Act::Receive(receive) = &receipt.body.act else { return Ok(packs) };
+    if receipt.member != head.buyer || has_order(orders, receive.trade)? {
+        return Ok(packs);
+    }
+    for item in affected_by(&receipt.body.act) {
+        let path = item.path(&reader.index.paths());
+        let is_supplied = if history::receipts_from_outside(reader.index, &path)?.contains(&receipt.position) {
+            head.seller.is_none()
+        } else if let Some((at, _)) = history::last_journey(reader.index, &path, receipt.position)?
+            && let LoggedEvent { member, body: EventBody { act: Act::Ship(ship), .. }, .. } = &*reader.event(at)?
+        {
+            head.seller == Some(*member) && !has_order(orders, ship.trade)?
+        } else {
+            false
+        };
+        if is_supplied {
+            packs.extend(reader.packs_at(item, receipt.position)?);
+        }
+    }
+    Ok(packs)
 }
 
 /// Returns the numbers of the member's open orders that expect `items`, as far as those were last shipped without an

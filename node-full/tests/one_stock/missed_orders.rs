@@ -1,0 +1,125 @@
+//! Packs that neither their shipment nor their receipt puts on their order.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, Staff, gtin,
+    months::end_month,
+    wholesale::{CASE, sell, stock_up},
+};
+use crate::{
+    jobs::unlimited,
+    rng::{SeededRng, env_or},
+    stock_balance::fields,
+    test_node::TestNode,
+};
+use serde_json::{Value, json};
+
+async fn order(buyer: Staff<'_>, price: u64, packs: u32) {
+    let lines = json!([{ "product": gtin(1), "quantity": packs, "price": price.to_string() }]);
+    let number = format!("P{price}");
+    let order = json!({ "number": number, "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
+    buyer.post("/v1/purchase-orders", order).await;
+}
+
+/// Builds the request that puts a delivery on an order or takes it off: through its goods receipt, or else through a pack.
+fn correction(delivery: &Value, price: u64, undo: bool) -> (String, Value) {
+    match delivery.as_u64() {
+        Some(number) => {
+            let order = (!undo).then(|| format!("P{price}"));
+            (
+                format!("/v1/goods-in/{number}/correct"),
+                json!({ "order": order, "without_order": undo, "reason": "Typo" }),
+            )
+        }
+        None => (format!("/v1/purchase-orders/P{price}/assign"), json!({ "code": delivery, "undo": undo })),
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_order_and_the_revenue_follow_each_correction_also_after_a_month_close() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    let mut late = 0;
+    for round in 0..5 {
+        let node = TestNode::region(&unlimited()).await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        order(buyer, 8, 6).await;
+        order(buyer, 9, 6).await;
+        let items = [json!(codes[..2]), json!(codes[2..4]), json!([CASE])];
+        seller
+            .post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([&codes[..4], &[CASE.into()]].concat()))
+            .await;
+        let mut deliveries = Vec::new();
+        for (at, items) in items.iter().enumerate() {
+            deliveries.push(if rng.below(2) == 0 {
+                let lines = items.as_array().unwrap().iter().map(|code| json!({ "code": code }));
+                buyer.receive(lines.collect()).await["number"].take()
+            } else {
+                buyer.post("/v1/packs/receive", items.clone()).await;
+                json!(codes[2 * at])
+            });
+        }
+        buyer.post("/v1/packs/dispense", json!([codes[0], codes[2]])).await;
+        let (mut prices, mut kept, mut closed) = ([0; 3], [2; 3], None);
+        for step in 0..12 {
+            let at = rng.below(3) as usize;
+            if step == 2 * round {
+                let (month, path) = end_month(&node);
+                seller.post("/v1/stock/value/close", month).await;
+                closed = Some((seller.get(&path).await, path));
+            } else if rng.below(5) == 0 && kept[at] == 2 {
+                let item = json!([if at == 2 { CASE } else { &codes[2 * at + 1] }]);
+                buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), item.clone()).await;
+                seller.post("/v1/packs/receive", item).await;
+                kept[at] = u64::from(at < 2);
+            } else {
+                let undo = prices[at] > 0;
+                let price = if undo { prices[at] } else { 8 + rng.below(2) };
+                let (path, request) = correction(&deliveries[at], price, undo);
+                buyer.post(&path, request).await;
+                prices[at] = if undo { 0 } else { price };
+                assert!(node.app.services.send_statements().await);
+                late += u32::from(closed.is_some());
+            }
+            let on_order = |price| (0..3).filter(|at| prices[*at] == price).map(|at| kept[at]).sum::<u64>();
+            for staff in [seller, buyer] {
+                let order = staff.get("/v1/purchase-orders/P8").await;
+                assert_eq!(order["lines"][0]["received"], on_order(8), "{round} {step}");
+            }
+            let (sold, stock) = (on_order(8) + on_order(9), 6 - kept.iter().sum::<u64>());
+            let expected = format!("0 30 {} 0 {} {}", 5 * sold, 5 * stock, 8 * on_order(8) + 9 * on_order(9));
+            assert_eq!(seller.amounts().await, expected, "{round} {step}");
+        }
+        let (report, path) = closed.unwrap();
+        assert_eq!(seller.get(&path).await, report);
+    }
+    assert!(late > 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_delivery_counts_once_and_only_for_an_order_that_expects_it() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "7", json!([codes[0]])).await;
+    seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([codes[1], codes[2], codes[3]])).await;
+    for (price, packs) in [(8, 6), (9, 6), (1, 1)] {
+        order(buyer, price, packs).await;
+    }
+    let refuse = async |code: &str, price, undo| {
+        let (path, request) = correction(&json!(code), price, undo);
+        buyer.refusal(&path, request).await
+    };
+    refuse(&codes[1], 8, false).await;
+    buyer.post("/v1/packs/receive", json!(codes[..3])).await;
+    buyer.receive(json!([{ "code": codes[3] }])).await;
+    assert_eq!(refuse(&codes[1], 1, false).await, "request.order.quantity");
+    refuse(&codes[3], 8, false).await;
+    refuse(&codes[1], 8, true).await;
+    for _ in 0..2 {
+        let (path, request) = correction(&json!(codes[1]), 8, false);
+        assert_eq!(fields(&buyer.post(&path, request).await["lines"], &["received"]), json!([[2]]));
+    }
+    refuse(&codes[2], 9, false).await;
+    assert_eq!(seller.amounts().await, "0 30 15 0 10 23");
+    assert_eq!(seller.post("/v1/orders/P8/invoices", json!({ "number": "I" })).await["total"], "16.00");
+}
