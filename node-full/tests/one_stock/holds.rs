@@ -4,6 +4,7 @@ use super::{
     HOSPITAL, Staff, batch_code,
     counter::{holds, three_boxes},
     gtin, pack_code, region, tablets, units, warnings,
+    wholesale::{CASE, stock_up},
 };
 use crate::stock_balance::fields;
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -143,4 +144,16 @@ async fn a_logger_file_is_refused_until_the_medicine_has_limits() {
     assert_eq!(staff.units(&gtin(1), "usable").await, 40);
     staff.post("/v1/readings/import", request).await;
     assert_eq!(staff.units(&gtin(1), "usable").await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unpacked_case_cannot_be_held_in_place_of_its_packs() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = stock_up(staff).await;
+    staff.post("/v1/units/unpack", json!({ "sscc": &CASE[4..], "items": codes[4..] })).await;
+    let request = json!({ "reason": "quality", "lines": [{ "code": CASE }, { "code": codes[0] }] });
+    let problems = staff.send("/v1/stock/holds", &request).await.json()["problems"].take();
+    assert!(problems[0].to_string().contains("has been unpacked") && problems[1].is_null(), "{problems}");
+    assert_eq!(staff.units(&gtin(1), "usable").await, 50);
 }

@@ -22,7 +22,7 @@ use medproof_basics::{caller::Caller, messages::Language};
 use medproof_core::hash::Digest;
 use medproof_ledger::{
     index::LedgerIndex,
-    items::{self, ItemReference},
+    items::{self, CanonicalItem, ItemReference},
     node::{Node, SubmitStatus},
 };
 use medproof_platform::{
@@ -46,11 +46,17 @@ pub async fn place(
         return Err(invalid::parameter("lines").because("invalid.stock-lines").with("max", MAX_LINES));
     }
     let (node, call) = (submitter.node, ensure_request_id(call)?);
-    let (serialised, counted): (Vec<_>, Vec<_>) =
+    let (mut serialised, counted): (Vec<_>, Vec<_>) =
         block_in_place(|| request.lines.iter().enumerate().partition(|(_, line)| is_on_ledger(node, line)));
     let booking = Booking { member: call.caller.member, staff: &call.caller.subject, request: call.id };
     block_in_place(|| book_holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
     let mut problems = vec![None; request.lines.len()];
+    for (position, _) in serialised.extract_if(.., |(_, line)| block_in_place(|| is_empty_case(node, line))) {
+        let problem = invalid::parameter("code").because("invalid.hold-empty-case");
+        if let Some(slot) = problems.get_mut(position) {
+            *slot = Some(problem.with_status().to_item(language));
+        }
+    }
     if serialised.is_empty() {
         return Ok(HoldsPlaced { problems, is_pending: false });
     }
@@ -135,6 +141,18 @@ fn is_on_ledger(node: &Node, line: &HoldLine) -> bool {
         Some(Ok(ItemReference::Unit(_))) => true,
         _ => false,
     }
+}
+
+/// Returns true for a case that has been unpacked. Holding it would leave its former packs usable.
+fn is_empty_case(node: &Node, line: &HoldLine) -> bool {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let Some(Ok(case @ ItemReference::Unit(_))) = line.code.as_deref().map(|code| scanned::subject(&index, code))
+    else {
+        return false;
+    };
+    let found = items::resolve(&index, Capacity::Holder, &[case]).ok().and_then(|mut it| it.found.pop());
+    matches!(found, Some(Ok(CanonicalItem::Unit(unit))) if index.packs_in(unit).is_ok_and(|packs| packs.is_empty()))
 }
 
 struct QuarantineParams {

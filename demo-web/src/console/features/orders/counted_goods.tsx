@@ -36,7 +36,8 @@ export function CountedGoods({ order }: { order?: Order }): ReactNode {
   const user = useUser();
   const [isShipping, setShipping] = useState(false);
   const { data, error, refetch } = useQuery(shipmentsQuery(order?.id));
-  const mayShip = order?.supplier.member === user.member && user.may("post /v1/stock/ship");
+  const mayShip =
+    order?.supplier.member === user.member && order.status !== "cancelled" && user.may("post /v1/stock/ship");
   if (!data) return <ErrorAlert error={error} onRetry={() => void refetch()} />;
   if (!mayShip && !data.is_outdated && data.batches.length === 0) return null;
   const button = (

@@ -132,7 +132,7 @@ function classify({ preview, problem, advice, difference, isNewMedicine }: Omit<
   if (problem) return PROBLEMS.find(([pattern]) => pattern.test(type))?.[1] ?? "refused";
   if (!preview) return "refused";
   if (preview.quarantine) return "quarantine";
-  return preview.action === "in-stock" ? "inStock" : preview.action === "receive" ? "ready" : "record";
+  return preview.action === "in-stock" ? "inStock" : preview.action === "record" ? "record" : "ready";
 }
 
 const PROBLEMS: [RegExp, Finding][] = [
