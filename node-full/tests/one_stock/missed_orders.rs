@@ -38,6 +38,7 @@ fn correction(delivery: &Value, price: u64, undo: bool) -> (String, Value) {
 async fn the_order_and_the_revenue_follow_each_correction_also_after_a_month_close() {
     let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
     let mut late = 0;
+    let mut priced = 0;
     for round in 0..5 {
         let node = TestNode::region(&unlimited()).await;
         let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
@@ -60,7 +61,7 @@ async fn the_order_and_the_revenue_follow_each_correction_also_after_a_month_clo
         }
         buyer.post("/v1/packs/dispense", json!([codes[0], codes[2]])).await;
         let (mut prices, mut kept, mut closed) = ([0; 3], [2; 3], None);
-        for step in 0..12 {
+        for step in 0..20 {
             let at = rng.below(3) as usize;
             if step == 2 * round {
                 let (month, path) = end_month(&node);
@@ -88,11 +89,16 @@ async fn the_order_and_the_revenue_follow_each_correction_also_after_a_month_clo
             let (sold, stock) = (on_order(8) + on_order(9), 6 - kept.iter().sum::<u64>());
             let expected = format!("0 30 {} 0 {} {}", 5 * sold, 5 * stock, 8 * on_order(8) + 9 * on_order(9));
             assert_eq!(seller.amounts().await, expected, "{round} {step}");
+            if !prices.contains(&0) {
+                let purchases = buyer.get("/v1/stock/value?from=2020-01-01").await["sum"]["purchases"]["amount"].take();
+                assert_eq!(purchases, format!("{}.00", 2 * prices.iter().sum::<u64>()), "{round} {step}");
+                priced += 1;
+            }
         }
         let (report, path) = closed.unwrap();
         assert_eq!(seller.get(&path).await, report);
     }
-    assert!(late > 0);
+    assert!(late > 0 && priced > 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -122,4 +128,27 @@ async fn a_delivery_counts_once_and_only_for_an_order_that_expects_it() {
     refuse(&codes[2], 9, false).await;
     assert_eq!(seller.amounts().await, "0 30 15 0 10 23");
     assert_eq!(seller.post("/v1/orders/P8/invoices", json!({ "number": "I" })).await["total"], "16.00");
+    refuse(&codes[1], 8, true).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 2 }]);
+    seller.post("/v1/orders/P8/credit-notes", json!({ "number": "C", "lines": lines })).await;
+    for (price, undo) in [(8, true), (9, false)] {
+        let (path, request) = correction(&json!(codes[1]), price, undo);
+        buyer.post(&path, request).await;
+    }
+    assert_eq!(seller.post("/v1/orders/P9/invoices", json!({ "number": "J" })).await["total"], "18.00");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_with_an_order_of_its_own_keeps_its_cost() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    sell(&node, "7", json!([codes[0]])).await;
+    seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([codes[1]])).await;
+    order(buyer, 9, 1).await;
+    let receipt = buyer.receive(json!([{ "code": codes[0] }, { "code": codes[1] }])).await;
+    let (path, request) = correction(&receipt["number"], 9, false);
+    buyer.post(&path, request).await;
+    buyer.set("/v1/stock/costs", json!({ "product": gtin(1), "price": "9" })).await;
+    assert_eq!([seller.amounts().await, buyer.amounts().await], ["0 30 10 0 20 16", "0 16 0 0 16 0"]);
 }

@@ -231,7 +231,9 @@ async fn each_return_is_credited_once_also_if_the_order_was_billed_in_advance() 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_return_that_was_never_billed_is_not_offered_for_credit() {
     // Five of ten packs are shipped, and one has come back.
-    let cases: [(&[u32], bool); 9] = [
+    let cases: [(&[u32], bool); 11] = [
+        (&[4, 3, 3], false),
+        (&[2, 8], true),
         (&[4], false),
         (&[4, 5], false),
         (&[4, 6], false),

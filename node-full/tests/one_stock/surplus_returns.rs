@@ -1,12 +1,12 @@
 //! Goods that went back to a supplier before their recall, and may have been sold again.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin,
-    outside::recall,
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, REGULATOR, Staff, batch_code, gtin,
+    outside::{make, recall},
     pack_code,
     prescriptions::with,
     region, tablets,
-    wholesale::{SHIP, TAKE_BACK, goods, order_counted},
+    wholesale::{SHIP, TAKE_BACK, goods, order_counted, sell, stock_up},
 };
 use serde_json::{Value, json};
 
@@ -105,4 +105,30 @@ async fn a_members_goods_are_not_collected_by_a_return_to_somebody_else() {
             [Value::Null, 4.into(), Value::Null]
         );
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_from_a_member_never_goes_to_another_company_in_silence() {
+    let node = region().await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let path = "/v1/packs/return-outside?supplier=Mistyped";
+    let is_refused = async |staff: Staff<'_>, code: &str| {
+        staff.send(path, &json!([code])).await.text().contains("must go back to a member")
+    };
+    let codes = stock_up(seller).await;
+    sell(&node, "8", json!([codes[0]])).await;
+    seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!([codes[1]])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..2])).await;
+    buyer.notice(&gtin(1), "A1").await;
+    assert!(is_refused(buyer, &codes[0]).await);
+    buyer.post(path, json!([codes[1]])).await;
+    assert_eq!(figures(buyer, "packs").await[0], 1);
+    seller.post(path, json!([codes[2]])).await;
+
+    let node = region().await;
+    let [maker, buyer] = [MANUFACTURER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let made = make(maker).await;
+    maker.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), json!([made[0]])).await;
+    buyer.post("/v1/packs/receive", json!([made[0]])).await;
+    assert!(is_refused(buyer, &made[0]).await);
 }

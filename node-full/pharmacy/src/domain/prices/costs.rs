@@ -12,9 +12,10 @@ use medproof_basics::{
     error::NodeError,
 };
 use medproof_core::{
-    hash::Digest,
+    hash::{Digest, sha256},
     header::UnixMillis,
     identity::{Lot, MemberId, ProductCode},
+    log::LeafIndex,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem};
@@ -153,6 +154,11 @@ impl EnteredCosts {
             CostChange::Revaluation(..) => None,
         })
     }
+}
+
+/// Returns the ID that stands for a goods receipt if the event `at` has received packs without one.
+pub(crate) fn event_receipt(at: LeafIndex) -> Digest {
+    sha256(&[&b"medproof event receipt"[..], &at.0.to_be_bytes()].concat())
 }
 
 /// Lists the products with a receipt that was corrected in a period.

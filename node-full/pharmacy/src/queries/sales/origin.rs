@@ -6,7 +6,7 @@ use crate::domain::{
     money::UnitValue,
     prices::{
         Position, Price,
-        costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, ReceivedBatch},
+        costs::{BATCH_COSTS, EnteredCosts, RECEIPT_COSTS, ReceivedBatch, event_receipt},
     },
     stock::{
         counted::service::{batch::signed, corrections::Correction, journal, restatement::SHIFTS},
@@ -131,7 +131,7 @@ impl OriginReader<'_> {
         let receipt = match MovementNote::find(book.rows(), *member, &body.idempotency)? {
             Some(MovementNote::Identification) => return Ok(None),
             Some(MovementNote::Receipt(_, id)) => Some(Digest(id)),
-            _ => None,
+            _ => matches!(body.act, Act::Receive(_)).then(|| event_receipt(at)),
         };
         let trade = if let Act::Receive(receive) = &body.act { receive.trade } else { None };
         let lot = if let Act::PackRecord(record) = &body.act { &record.lot } else { &self.row.key.lot };

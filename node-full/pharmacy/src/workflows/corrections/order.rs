@@ -3,6 +3,11 @@
 use super::scanned;
 use crate::{
     domain::{
+        prices::{
+            Price,
+            costs::{AMENDMENTS, Amendment, event_receipt},
+        },
+        settings,
         stock::{
             counted::service::{batch::signed, writer::JournalWriter},
             notes::MovementNote,
@@ -30,6 +35,7 @@ use medproof_rules::body::number;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Puts a delivery that has no goods receipt on the order with this number or ID, or takes it off again.
+/// Its packs get the order's price as their cost.
 pub fn assign(node: &Node, member: MemberId, name: &str, request: &OrderAssignment) -> Result<PurchaseOrder, Problem> {
     let purchase = Purchase::find(node, member, name)?;
     let view = node.view();
@@ -49,8 +55,21 @@ pub fn assign(node: &Node, member: MemberId, name: &str, request: &OrderAssignme
     if goods_receipt_of(index, member, at)?.is_some() {
         return Err(invalid::parameter("code").because("invalid.order-assign-receipt"));
     }
-    let change = if request.undo { Purchase::unassign } else { Purchase::assign };
-    node.db().write(member, |tx| change(&purchase, tx, &BTreeSet::from([at])))?;
+    let events = &BTreeSet::from([at]);
+    node.db().write(member, |tx| {
+        if request.undo {
+            return purchase.unassign(tx, events);
+        }
+        purchase.assign(tx, events)?;
+        let currency = settings::read(tx, member)?.currency;
+        let received_ms = history::block_time(index, at)?.0;
+        for (product, lot) in purchase.whole_batches(events)? {
+            let price = purchase.price(&product, &currency)?.map(|it| Price::new(it, &currency, None));
+            let key = (member, product, (node.clock().now(), 0), event_receipt(at), lot);
+            AMENDMENTS.insert(tx, &key, &Amendment { received_ms, price })?;
+        }
+        Ok(())
+    })?;
     node.local_changes().note(member, LocalChange::Orders);
     orders::show(node, member, name)
 }
@@ -105,7 +124,7 @@ fn book_counted(
 }
 
 /// Finds the events with which a goods receipt has received members' packs, if it lists any.
-fn ledger_receipts(
+pub(super) fn ledger_receipts(
     journal: &JournalWriter<'_>,
     (id, receipt): (&Digest, &GoodsReceipt),
 ) -> Result<Option<BTreeSet<LeafIndex>>, Problem> {

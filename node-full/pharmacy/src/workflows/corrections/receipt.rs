@@ -82,6 +82,8 @@ struct Correcting<'a, 'b> {
     batches: &'a [BatchChange],
     /// The order to put the receipt on.
     new_order: Option<&'a Purchase>,
+    /// The order that an earlier correction has taken it off.
+    former_order: Option<&'a Purchase>,
     currency: String,
     reason: &'a str,
 }
@@ -131,6 +133,8 @@ fn commit(
     let key @ (member, _) = (caller.member, found.number);
     let purchase = found.order.as_ref().map(|order| Purchase::find(node, member, order)).transpose()?;
     let new_order = new.order.as_ref().map(|order| Purchase::find(node, member, order.trim())).transpose()?;
+    let former_order = found.corrections.iter().rev().find_map(|it| it.order.as_ref());
+    let former_order = former_order.and_then(|order| Purchase::find(node, member, order).ok());
     let booking = Booking { member, staff: &caller.subject, request: Digest::ZERO };
     writer::commit(node, booking, EntryKind::Receipt, |journal| {
         let mut stored = RECEIPTS.require(journal.tx, &key)?;
@@ -151,6 +155,7 @@ fn commit(
             earlier: stored.receipt,
             batches,
             new_order: new_order.as_ref(),
+            former_order: former_order.as_ref(),
             currency,
             reason,
         };
@@ -235,6 +240,7 @@ impl Correcting<'_, '_> {
             }
         }
         let currency = receipt.currency.clone().unwrap_or_else(|| self.currency.clone());
+        let shipped = self.shipped_for_new_order()?;
         for line in receipt.lines.iter_mut().filter(is_received) {
             if new.reverse {
                 lines::set_amount(line, (0, 0), self.contents(line)?)?;
@@ -245,8 +251,9 @@ impl Correcting<'_, '_> {
                 Ok(price.map(|it| Price::new(it, &self.currency, None).price))
             };
             // A price that came from the wrong order goes with it.
-            let is_ordered = line.price.is_none() || line.price == price_on(old_order)?;
-            let ordered = price_on(self.new_order.filter(|_| is_ordered))?;
+            let is_ordered = line.price.is_none() || line.price == price_on(old_order.or(self.former_order))?;
+            let is_its = line.action != ReceiptAction::Receive || shipped.contains(&goods);
+            let ordered = price_on(self.new_order.filter(|_| is_ordered && is_its))?;
             let Some(price) = prices.get(&goods).or(ordered.as_ref()) else { continue };
             if currency != self.currency || (line.expiry.is_none() && line.action != ReceiptAction::Count) {
                 return Err(refusal(line, "invalid.receipt-old"));
@@ -256,6 +263,12 @@ impl Correcting<'_, '_> {
         self.batches.iter().try_for_each(|change| rename(&mut receipt, change).map(drop))?;
         costs::add_amounts(&mut receipt, currency);
         Ok(receipt)
+    }
+
+    /// Lists the batches of members' packs that the new order's price applies to. Others may have orders of their own.
+    fn shipped_for_new_order(&self) -> Result<Vec<(ProductCode, Lot)>, Problem> {
+        let Some(purchase) = self.new_order else { return Ok(Vec::new()) };
+        purchase.whole_batches(&order::ledger_receipts(self.journal, (&self.id, &self.earlier))?.unwrap_or_default())
     }
 
     fn describe(&self, receipt: &GoodsReceipt) -> ReceiptCorrection {

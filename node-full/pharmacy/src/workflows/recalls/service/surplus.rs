@@ -19,7 +19,7 @@ use crate::{
             },
             types::EntryKind,
         },
-        trade::service::orders::receipts::Purchase,
+        trade::service::{orders::receipts::Purchase, returns::came_from_member},
     },
     workflows::goods_in::service::receipts::{BY_PACK, RECEIPTS},
 };
@@ -58,11 +58,7 @@ pub(super) fn recorded(node: &Node, member: MemberId, scope: &Scope) -> Result<O
             {
                 let resalable = left_network.filter(|_| leaf.is_returned_outside());
                 let time = resalable.map(|(_, at)| history::block_time(&index, at)).transpose()?;
-                let is_members = !index.is_recorded(&index.paths().product(product))?
-                    && !scope.issuers.contains(&member)
-                    && history::receipts_from_outside(&index, path)?.is_empty()
-                    && journeys.events(path)?.iter().any(|(_, kind)| *kind == number::SHIP);
-                if is_members {
+                if came_from_member(&index, member, path)? {
                     counts.surplus += 1;
                 } else {
                     returns.push((pack, time.is_some_and(|time| time.0 < recalled_ms)));

@@ -86,11 +86,11 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
     if credit.is_empty() {
         return Err(order.problem(Code::RequestOrderStep).because("invalid.credit-nothing"));
     }
-    let Credit { lines, deductions, cancels, credited, .. } = credit;
+    let Credit { lines, deductions, cancels, credited, never_billed, .. } = credit;
     let cancels = cancels.map(|id| to_hex(&id.0));
     Ok(json!({
         CREDIT_NOTE: number, "currency": order.currency(), "lines": lines, deduction::FIELD: deductions, CANCELS: cancels,
-        credited_returns::CREDITED: credited,
+        credited_returns::CREDITED: credited, credited_returns::UNBILLED: never_billed,
     }))
 }
 
@@ -221,6 +221,11 @@ impl<'a> Credit<'a> {
                 *credited = credited.saturating_sub(packs_at(&notes, product, price));
             }
         }
+        let surplus = invoices::differences(&self.progress, &self.open, -1);
+        self.never_billed.retain(|product, packs| {
+            returned.contains(product)
+                || surplus.iter().any(|it| it.product == *product && u64::from(it.quantity.get()) > *packs)
+        });
         Ok(self)
     }
 

@@ -2,7 +2,7 @@
 //!
 //! The invoices alone do not tell an uncredited return from a pack that was billed before its shipment. So the documents
 //! state two totals. Each credit note has the returns that are credited, and an invoice lowers that if it may bill a credited
-//! pack again. Each invoice has the returns that were never billed.
+//! pack again. An invoice in advance has the returns that were never billed, until a document ends the advance.
 
 use super::{
     Order, deduction,
@@ -55,14 +55,17 @@ pub(super) fn restated(
     for (line, goods) in lines.iter().filter_map(|it| Some((it, returns.get(&it.product)?))) {
         let of = |totals: &PacksByProduct| totals.get(&line.product).copied().unwrap_or(0);
         let open = goods.arrived.saturating_sub(of(&credited));
-        let shipped = line.in_transit + line.received + goods.packs + open;
+        let kept = line.in_transit + line.received + goods.packs;
         let [earlier, total] = billed.each_ref().map(of);
-        let packs = shipped.checked_sub(total).unwrap_or_else(|| {
-            // An invoice in advance leaves out what earlier ones have left out, or what it lacks of the ordered quantity.
-            let lacking = line.ordered.unwrap_or(0).saturating_sub(total + of(&credited));
-            lacking.max(of(&before[1]).min(earlier)).min(shipped.saturating_sub(earlier))
-        });
-        unbilled.extend((packs.min(open) > 0).then(|| (line.product.clone(), packs.min(open))));
+        if total <= kept + open {
+            continue;
+        }
+        // The earlier invoices have left the returns out, or this one lacks them of the ordered quantity.
+        let room = (kept + open).saturating_sub(earlier);
+        let left_out = if earlier >= kept.max(1) { room } else { 0 };
+        let lacking = line.ordered.unwrap_or(0).saturating_sub(total + of(&credited)).min(room);
+        let packs = left_out.max(lacking).max(of(&before[1])).min(open);
+        unbilled.extend((packs > 0).then(|| (line.product.clone(), packs)));
     }
     let totals = [(CREDITED, credited), (UNBILLED, unbilled)].into_iter().zip(before);
     Ok(totals.filter(|((_, new), old)| new != old).map(|(changed, _)| changed).collect())
@@ -85,5 +88,5 @@ pub(super) fn stated(orders: &Orders, order: &Order, field: &str) -> Result<Pack
 
 /// The field of a credit note or an invoice that has the credited returns.
 pub(super) const CREDITED: &str = "credited_returns";
-/// The field of an invoice that has the returns that were never billed.
+/// The same for the returns that were never billed.
 pub(super) const UNBILLED: &str = "unbilled_returns";

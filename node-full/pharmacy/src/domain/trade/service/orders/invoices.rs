@@ -259,7 +259,7 @@ pub(super) fn differences(lines: &[OrderLine], invoices: &[Invoice], sign: i128)
     lines.iter().filter_map(rest).collect()
 }
 
-fn billed_packs(invoices: &[Invoice]) -> PacksByProduct {
+pub(super) fn billed_packs(invoices: &[Invoice]) -> PacksByProduct {
     let mut packs = PacksByProduct::new();
     for line in invoices.iter().flat_map(|invoice| invoice.lines.iter().flatten()) {
         *packs.entry(line.product.clone()).or_default() += u64::from(line.quantity.get());

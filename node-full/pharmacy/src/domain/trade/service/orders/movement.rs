@@ -8,6 +8,8 @@ use super::{
     index::{OrderHead, Orders},
     lock,
     movement_reader::MovementReader,
+    product_key,
+    receipts::MAX_SEARCHED_ORDERS,
     store,
     tally::{OVERRIDE_FIELD, Tally},
 };
@@ -22,13 +24,13 @@ use medproof_basics::code::Code;
 use medproof_core::{
     event::EventKind,
     hash::Digest,
-    identity::{MemberId, PackId},
+    identity::{MemberId, PackId, ProductCode},
 };
 use medproof_ledger::{documents, items::CanonicalItem, node::Node};
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::{Act, EventBody, TradeId, number};
 use serde_json::json;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use tokio::sync::OwnedMutexGuard;
 
 /// Items that do not fit their order, each with its position in the request.
@@ -240,6 +242,30 @@ pub(crate) fn undelivered(
     let problem = invalid::parameter("trade").because("invalid.order-return-pack").with("number", order.label());
     let others = items.iter().filter(|(_, packs)| packs.iter().any(|pack| !delivered.contains(pack)));
     Ok(others.map(|(position, _)| (*position, problem.clone())).collect())
+}
+
+/// Lists the packs on the member's recent orders to other members that have one of `products`.
+pub(crate) fn bought_from_members<'a>(
+    node: &Node,
+    member: MemberId,
+    products: impl Iterator<Item = &'a ProductCode>,
+) -> Result<HashSet<PackId>, Problem> {
+    let mut packs = HashSet::new();
+    let products = BTreeSet::from_iter(products);
+    if products.is_empty() {
+        return Ok(packs);
+    }
+    let orders = &Orders::read(node)?;
+    let index = &orders.index();
+    let keys = products.into_iter().map(|it| product_key(index, member, it)).collect::<Result<Vec<_>, _>>()?;
+    for head in orders.newest(member, None).take(MAX_SEARCHED_ORDERS) {
+        let Some(head) = Some(head?).filter(|it| it.buyer == member && it.seller.is_some()) else { continue };
+        let order = Order::load(orders, head)?;
+        if order.quantities(index)?.is_some_and(|ordered| keys.iter().any(|key| ordered.contains_key(key))) {
+            packs.extend(Tally::of(orders, &order)?.counted_packs());
+        }
+    }
+    Ok(packs)
 }
 
 fn compare(orders: &Orders, order: &Order, direction: Direction, items: &[OrderItem]) -> Result<Differences, Problem> {

@@ -456,4 +456,4 @@ fn commit(
 }
 
 /// Maximum number of orders among which a return without an order looks for its own.
-const MAX_SEARCHED_ORDERS: usize = 10_000;
+pub(super) const MAX_SEARCHED_ORDERS: usize = 10_000;

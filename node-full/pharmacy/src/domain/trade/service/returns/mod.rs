@@ -6,7 +6,10 @@
 mod alerts;
 mod origin;
 
-use super::orders::movement::{self, Differences};
+use super::{
+    delivery,
+    orders::movement::{self, Differences},
+};
 use crate::domain::action::ActionParams;
 pub use alerts::ReturnAlerts;
 use medproof_basics::{
@@ -17,13 +20,17 @@ use medproof_core::{
     event::EventKind,
     identity::{MemberId, PackId},
     log::LeafIndex,
+    state::Path,
 };
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
     node::Node,
 };
-use medproof_platform::api::problem::Problem;
+use medproof_platform::{
+    api::{invalid, problem::Problem},
+    history,
+};
 use medproof_rules::body::{Act, number};
 pub(crate) use origin::OriginCheck;
 
@@ -48,11 +55,14 @@ pub(crate) fn refusals(
     params: &impl ActionParams<Error = Problem>,
     items: &[(usize, CanonicalItem)],
 ) -> std::result::Result<Differences, Problem> {
+    let view = node.view();
+    let index = &LedgerIndex::new(&view);
+    if kind == number::RETURN_OUTSIDE {
+        return outside_refusals(node, index, sender, items);
+    }
     if kind != number::RETURN || items.is_empty() {
         return Ok(Vec::new());
     }
-    let view = node.view();
-    let index = &LedgerIndex::new(&view);
     let mut origin = new_return(index, sender, params.consignee()?)?;
     let (mut refused, mut others) = (Vec::new(), Vec::new());
     for (position, item) in items {
@@ -68,6 +78,46 @@ pub(crate) fn refusals(
     }
     if let Some(trade) = params.trade()? {
         refused.extend(movement::undelivered(node, sender, trade, &others)?);
+    }
+    Ok(refused)
+}
+
+/// Returns true if the holder of a pack has neither put it on the ledger, nor received it from outside the network.
+pub(crate) fn came_from_member(index: &LedgerIndex<'_>, holder: MemberId, pack: &Path) -> Result<bool> {
+    let from_outside = history::receipts_from_outside(index, pack)?;
+    for (count, (at, step)) in index.custody(pack)?.into_iter().enumerate() {
+        let kind = step.entry().kind;
+        if (count == 0 || kind == number::PACK_RECORD || from_outside.contains(&at))
+            && index.sender(kind, at)? == holder
+        {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// Refuses packs that a member has supplied, if a member has registered them or their order would not learn of the return.
+fn outside_refusals(
+    node: &Node,
+    index: &LedgerIndex<'_>,
+    sender: MemberId,
+    items: &[(usize, CanonicalItem)],
+) -> std::result::Result<Differences, Problem> {
+    let mut supplied = Vec::new();
+    for (position, item) in items {
+        if let CanonicalItem::Pack(pack) = item
+            && delivery::item_holder(index, item)? == Some(sender)
+            && came_from_member(index, sender, &index.paths().pack(pack))?
+        {
+            supplied.push((*position, pack));
+        }
+    }
+    let bought = movement::bought_from_members(node, sender, supplied.iter().map(|(_, pack)| &pack.product))?;
+    let mut refused = Vec::new();
+    for (position, pack) in supplied {
+        if bought.contains(pack) || !index.is_recorded(&index.paths().product(&pack.product))? {
+            refused.push((position, invalid::parameter("supplier").because("invalid.return-member")));
+        }
     }
     Ok(refused)
 }
