@@ -388,7 +388,7 @@ async fn partner_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     vec![
         at("/v1/orders/{order}/invoices", "/v1/orders/P1/invoices", json!({ "number": "I1", "lines": lines })),
         at("/v1/orders/{order}/credit-notes", "/v1/orders/P1/credit-notes", json!({ "number": "C1", "lines": lines })),
-        at("/v1/purchase-orders/{order}/assign", "/v1/purchase-orders/P2/assign", json!({ "code": scan("S00017") })),
+        at("/v1/purchase-orders/{order}/assign", "/v1/purchase-orders/P2/assign", json!({ "codes": [scan("S00017")] })),
         at("/v1/contract-proposals/{number}/accept", "/v1/contract-proposals/1/accept", json!({})),
         at("/v1/contract-proposals/{number}/decline", "/v1/contract-proposals/2/decline", json!({})),
     ]

@@ -5,6 +5,7 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
+    serials::prefix_ssccs,
     table::table,
 };
 use clap::{ArgGroup, Args};
@@ -69,6 +70,25 @@ pub(crate) struct CreditNoteArgs {
     lines: Vec<String>,
 }
 
+/// Packs that have missed their order.
+#[derive(Debug, Args)]
+pub(crate) struct AssignArgs {
+    /// The order's number or ID.
+    order: String,
+    /// The code of a pack or case. It stands for all of the supplier's packs that were received with it.
+    #[arg(required = true, value_name = "CODE")]
+    codes: Vec<String>,
+    /// Count only these packs and cases.
+    #[arg(long)]
+    only: bool,
+    /// Accept items that do not fit the order, and record this reason.
+    #[arg(long = "override", value_name = "REASON")]
+    override_reason: Option<String>,
+    /// Take the delivery off the order again.
+    #[arg(long)]
+    undo: bool,
+}
+
 /// The filters of a list of orders.
 #[derive(Debug, Args)]
 pub(crate) struct SearchOrdersArgs {
@@ -130,6 +150,15 @@ impl CreditNoteArgs {
         let Self { order, number, lines } = self;
         let view = InvoiceArgs { order, number, lines }.issue(context, node, CREDIT_NOTES)?;
         Ok(CommandOutput::lines(credit_note_lines(context, &typed(&view)?), view))
+    }
+}
+
+impl AssignArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let Self { order, codes, only, override_reason, undo } = self;
+        let request =
+            json!({ "codes": prefix_ssccs(codes), "only": only, "override_reason": override_reason, "undo": undo });
+        order_output(context, node.post(&format!("{}/assign", order_path(&order)), &[], &request)?)
     }
 }
 
@@ -225,17 +254,6 @@ pub(super) fn cancel(
     reason: Option<String>,
 ) -> Result<CommandOutput> {
     order_output(context, node.post(&format!("{}/cancel", order_path(order)), &[], &CancelOrderRequest { reason })?)
-}
-
-pub(super) fn assign(
-    context: &CommandContext,
-    node: &NodeClient,
-    order: &str,
-    code: &str,
-    undo: bool,
-) -> Result<CommandOutput> {
-    let request = json!({ "code": code, "undo": undo });
-    order_output(context, node.post(&format!("{}/assign", order_path(order)), &[], &request)?)
 }
 
 pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {

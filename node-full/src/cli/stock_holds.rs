@@ -121,6 +121,7 @@ impl HoldCommand {
 impl HoldArgs {
     fn request(self) -> NewHolds {
         let Self { scan: code, product, lot, location, quantity, loose_units, reason, note } = self;
+        let code = super::serials::prefix_ssccs(Vec::from_iter(code)).pop();
         let reason = match reason {
             Reason::Quality => HoldReason::Quality,
             Reason::SuspectedFalsification => HoldReason::SuspectedFalsification,

@@ -63,6 +63,9 @@ pub(crate) enum StockValueCommand {
     Close {
         /// The month, `YYYY-MM`.
         month: String,
+        /// Close the month although some costs or prices are missing.
+        #[arg(long)]
+        confirmed: bool,
     },
     /// List the controlled medicines, or change the list. `stock register` shows the register of one.
     Controlled {
@@ -87,8 +90,8 @@ impl StockValueCommand {
                 Ok(CommandOutput::lines(vec![context.output.phrase("done.stock-cost", &[])], json!(cost)))
             }
             Self::Value { period, page } => value(&context.output, node, &period, &page),
-            Self::Close { month } => {
-                let view = node.post("/v1/stock/value/close", &[], &NewMonthClose { month })?;
+            Self::Close { month, confirmed } => {
+                let view = node.post("/v1/stock/value/close", &[], &NewMonthClose { month, confirmed })?;
                 Ok(CommandOutput::lines(vec![closed_line(&context.output, &typed(&view)?)], view))
             }
             Self::Controlled { add, remove } => {

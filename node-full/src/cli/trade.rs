@@ -42,16 +42,8 @@ pub(crate) enum OrderCommand {
         #[arg(long)]
         reason: Option<String>,
     },
-    /// Count a delivery for an order, if `pack receive` has received it without one.
-    Assign {
-        /// The order's number or ID.
-        order: String,
-        /// The code of one pack. It stands for all of the supplier's packs that were received with it.
-        code: String,
-        /// Take the delivery off the order again.
-        #[arg(long)]
-        undo: bool,
-    },
+    /// Count a member's packs for an order, if they were shipped and received without one.
+    Assign(order::AssignArgs),
     /// Issue an invoice for an order, as its seller.
     Invoice(InvoiceArgs),
     /// Issue a credit note for invoiced packs, as the order's seller.
@@ -119,7 +111,7 @@ impl OrderCommand {
             Self::Show { order } => order::show(context, &node, &order),
             Self::Search(args) => args.perform(context, &node),
             Self::Cancel { order, reason } => order::cancel(context, &node, &order, reason),
-            Self::Assign { order, code, undo } => order::assign(context, &node, &order, &code, undo),
+            Self::Assign(args) => args.perform(context, &node),
             Self::Incoming => order::incoming(context, &node),
             Self::Invoice(args) => args.perform(context, &node),
             Self::Credit(args) => args.perform(context, &node),

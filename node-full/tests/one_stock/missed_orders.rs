@@ -1,9 +1,10 @@
 //! Packs that neither their shipment nor their receipt puts on their order.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, Staff, gtin,
+    HOSPITAL, MANUFACTURER, OTHER_HOSPITAL, Staff, batch_code, gtin,
     months::end_month,
-    wholesale::{CASE, sell, stock_up},
+    outside::make,
+    wholesale::{CASE, SHIP, WHOLESALER, goods, order_counted, sell, stock_up},
 };
 use crate::{
     jobs::unlimited,
@@ -30,7 +31,7 @@ fn correction(delivery: &Value, price: u64, undo: bool) -> (String, Value) {
                 json!({ "order": order, "without_order": undo, "reason": "Typo" }),
             )
         }
-        None => (format!("/v1/purchase-orders/P{price}/assign"), json!({ "code": delivery, "undo": undo })),
+        None => (format!("/v1/purchase-orders/P{price}/assign"), json!({ "codes": [delivery], "undo": undo })),
     }
 }
 
@@ -119,7 +120,6 @@ async fn a_delivery_counts_once_and_only_for_an_order_that_expects_it() {
     buyer.post("/v1/packs/receive", json!(codes[..3])).await;
     buyer.receive(json!([{ "code": codes[3] }])).await;
     assert_eq!(refuse(&codes[1], 1, false).await, "request.order.quantity");
-    refuse(&codes[3], 8, false).await;
     refuse(&codes[1], 8, true).await;
     for _ in 0..2 {
         let (path, request) = correction(&json!(codes[1]), 8, false);
@@ -149,6 +149,94 @@ async fn a_pack_with_an_order_of_its_own_keeps_its_cost() {
     let receipt = buyer.receive(json!([{ "code": codes[0] }, { "code": codes[1] }])).await;
     let (path, request) = correction(&receipt["number"], 9, false);
     buyer.post(&path, request).await;
-    buyer.set("/v1/stock/costs", json!({ "product": gtin(1), "price": "9" })).await;
     assert_eq!([seller.amounts().await, buyer.amounts().await], ["0 30 10 0 20 16", "0 16 0 0 16 0"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_delivery_is_split_between_orders_in_any_way() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for round in 0..4 {
+        let node = TestNode::region(&unlimited()).await;
+        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let codes = stock_up(seller).await;
+        let items = [&codes[..4], &[CASE.into()]].concat();
+        seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!(items)).await;
+        if round % 2 == 0 {
+            buyer.post("/v1/packs/receive", json!(items)).await;
+        } else {
+            buyer.receive(items.iter().map(|code| json!({ "code": code })).collect()).await;
+        }
+        order(buyer, 8, 3).await;
+        order(buyer, 9, 2).await;
+        let mut received = [0; 2];
+        for item in &items {
+            let at = rng.below(2) as usize;
+            let path = format!("/v1/purchase-orders/P{}/assign", 8 + at);
+            let mut request = json!({ "codes": [item], "only": true });
+            received[at] += if item == CASE { 2 } else { 1 };
+            if received[at] > 3 - at {
+                assert_eq!(buyer.refusal(&path, request.clone()).await, "request.order.quantity");
+                request["override_reason"] = "Kept".into();
+            }
+            assert_eq!(buyer.post(&path, request.clone()).await["lines"][0]["received"], received[at]);
+            buyer.refusal(&format!("/v1/purchase-orders/P{}/assign", 9 - at), request).await;
+        }
+        let amount = 8 * received[0] + 9 * received[1];
+        let expected = [format!("0 30 30 0 0 {amount}"), format!("0 {amount} 0 0 {amount} 0")];
+        assert_eq!([seller.amounts().await, buyer.amounts().await], expected, "{round}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_surplus_that_has_gone_back_leaves_room_on_the_order() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = stock_up(seller).await;
+    order(buyer, 8, 2).await;
+    seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!(codes[..3])).await;
+    buyer.post("/v1/packs/receive", json!(codes[..3])).await;
+    buyer.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[2]])).await;
+    seller.post("/v1/packs/receive", json!([codes[2]])).await;
+    let (path, request) = correction(&json!(codes[0]), 8, false);
+    assert_eq!(buyer.post(&path, request).await["status"], "delivered");
+    assert_eq!([seller.amounts().await, buyer.amounts().await], ["0 30 10 0 20 16", "0 24 0 0 16 0"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn counted_goods_join_the_packs_that_were_shipped_on_their_order() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer] = order_counted(&node).await;
+    let code = super::pack_code(&gtin(1), "B2", "S1");
+    seller.receive(json!([{ "code": code }])).await;
+    seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}&order=PO-1"), json!([code])).await;
+    seller.post(SHIP, goods("A1", 3)).await;
+    let lines = json!([{ "code": code }, { "code": batch_code(&gtin(1), "A1"), "quantity": 3 }]);
+    let receipt = buyer.post("/v1/goods-in", json!({ "lines": lines, "confirmed": true })).await;
+    let path = format!("/v1/goods-in/{}/correct", receipt["number"]);
+    for (request, received) in
+        [(json!({ "order": "PO-1", "reason": "A" }), 4), (json!({ "without_order": true, "reason": "B" }), 1)]
+    {
+        buyer.post(&path, request).await;
+        assert_eq!(seller.get("/v1/purchase-orders/PO-1").await["lines"][0]["received"], received);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_skips_the_wholesaler_leaves_the_makers_sale() {
+    let node = TestNode::region(&unlimited()).await;
+    let [maker, middle, buyer] = [MANUFACTURER, WHOLESALER, HOSPITAL].map(|it| Staff::of(&node, it));
+    let codes = make(maker).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 2, "price": "6" }]);
+    let order = json!({ "number": "W", "supplier": { "member": MANUFACTURER }, "currency": "CNY", "lines": lines });
+    middle.post("/v1/purchase-orders", order).await;
+    maker.post(&format!("/v1/packs/ship?consignee={WHOLESALER}&order=W"), json!(codes[..2])).await;
+    middle.post("/v1/packs/receive", json!(codes[..2])).await;
+    middle.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), json!([codes[0]])).await;
+    buyer.post("/v1/packs/receive", json!([codes[0]])).await;
+    for (sender, code, packs) in [(buyer, &codes[0], 2), (middle, &codes[1], 1)] {
+        sender.post(&format!("/v1/packs/return?consignee={MANUFACTURER}"), json!([code])).await;
+        maker.post("/v1/packs/receive", json!([code])).await;
+        assert_eq!(maker.get("/v1/purchase-orders/W").await["lines"][0]["received"], packs);
+        assert_eq!(maker.get("/v1/stock/value").await["sum"]["revenue"]["amount"], format!("{}.00", 6 * packs));
+    }
 }

@@ -29,7 +29,7 @@ pub(super) fn end_month(node: &TestNode) -> (Value, String) {
         let last = today();
         wait(node, 24);
         if today().ends_with("-01") {
-            return (json!({ "month": last[..7] }), format!("/v1/stock/value?to={last}"));
+            return (json!({ "month": last[..7], "confirmed": true }), format!("/v1/stock/value?to={last}"));
         }
     }
 }
@@ -87,6 +87,8 @@ async fn a_closed_month_survives_late_costs_new_details_and_a_restart() {
     for wrong in [&medproof_basics::clock::format_day(node.node.today())[..7], "2020-13", ""] {
         assert_eq!(staff.refusal("/v1/stock/value/close", json!({ "month": wrong })).await, "request.parameter");
     }
+    let unconfirmed = staff.send("/v1/stock/value/close", &with(month.clone(), "confirmed", false)).await;
+    assert!(unconfirmed.text().contains("would stay missing"));
     staff.post("/v1/stock/value/close", month.clone()).await;
     let closed = staff.get(&path).await;
     staff.set("/v1/stock/costs", json!({ "product": product, "price": "2" })).await;
@@ -111,7 +113,7 @@ async fn a_receipt_after_the_close_makes_a_sale_in_its_own_month() {
     seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!(codes[..2])).await;
     let (month, path) = end_month(&node);
     buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": codes[0] }] })).await;
-    seller.post("/v1/stock/value/close", month).await;
+    seller.post("/v1/stock/value/close", with(month, "confirmed", false)).await;
     buyer.post("/v1/goods-in", json!({ "order": "PO-1", "lines": [{ "code": codes[1] }] })).await;
     assert_eq!(sums(&seller.get(&path).await), [0, 3_000, 500, 500, 0, 0, 2_000, 800]);
     assert_eq!(sums(&seller.get("/v1/stock/value").await), [2_000, 0, -500, 500, 0, 0, 2_000, 800]);

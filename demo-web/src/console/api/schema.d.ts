@@ -2915,7 +2915,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Counts a delivery for an order, if it was received without one and has no goods receipt */
+        /** Counts a member's packs for an order, if they were shipped and received without one */
         post: operations["post_purchase_orders_order_assign"];
         delete?: never;
         options?: never;
@@ -8738,6 +8738,11 @@ export interface components {
         };
         /** @description A request to close a month. */
         NewMonthClose: {
+            /**
+             * @description Closes it although some costs or prices are missing. They then stay missing in that month.
+             * @default false
+             */
+            confirmed?: boolean;
             /** @description The month, `YYYY-MM`. */
             month: string;
         };
@@ -9201,8 +9206,18 @@ export interface components {
         };
         /** @description A request to count a delivery for an order that neither its shipment nor its receipt names. */
         OrderAssignment: {
-            /** @description The code of one of its packs. It stands for all of the supplier's packs that were received with it. */
-            code: string;
+            /** @description The codes of packs or cases. Each stands for all of the supplier's packs that were received with it. */
+            codes: string[];
+            /**
+             * @description Counts only these packs and cases.
+             * @default false
+             */
+            only?: boolean;
+            /**
+             * @description The reason for accepting packs that do not fit the order.
+             * @default null
+             */
+            override_reason?: string | null;
             /**
              * @description Takes the delivery off the order again.
              * @default false

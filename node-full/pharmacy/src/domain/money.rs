@@ -58,6 +58,13 @@ impl Money {
         Self { decimals: (minor_digits(Some(currency))..MAX_DECIMALS).find(is_exact).unwrap_or(MAX_DECIMALS), ..self }
     }
 
+    /// Returns the mean of some prices, if there are any.
+    pub(crate) fn average(prices: &[Self], currency: &str) -> Option<Self> {
+        let count = prices.len() as u128;
+        let units = (prices.iter().map(|it| it.units).sum::<u128>() + count / 2).checked_div(count)?;
+        Some(Self { units, decimals: MAX_DECIMALS }.as_price(currency))
+    }
+
     pub(crate) fn plus(self, other: Self) -> Self {
         Self { units: self.units + other.units, decimals: self.decimals.max(other.decimals) }
     }

@@ -51,7 +51,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .body::<CancelOrderRequest>()
         .returns::<PurchaseOrder>(),
     Route::post("/v1/purchase-orders/{order}/assign", |method| on(method, orders::assign))
-        .summary("Counts a delivery for an order, if it was received without one and has no goods receipt")
+        .summary("Counts a member's packs for an order, if they were shipped and received without one")
         .staff(&[Pharmacist, Qa, Machine])
         .members(SUPPLY_CHAIN)
         .body::<OrderAssignment>()

@@ -19,6 +19,7 @@ export function MonthClose({ report: { from, to, closed, sum } }: { report: Sche
   const month = dayjs(from).format("YYYY-MM");
   const whole = daysOf(dayjs(from));
   const mayClose = useUser().may("post /v1/stock/value/close") && !closed && whole.from === from && whole.to === to;
+  const hasMissing = Object.values(sum).some(({ missing }) => missing > 0);
   const stepBack = (): void =>
     setParams({ ...Object.fromEntries(params), ...daysOf(dayjs(from).subtract(1, "month")) });
   return (
@@ -39,12 +40,10 @@ export function MonthClose({ report: { from, to, closed, sum } }: { report: Sche
           title={t("close", { month })}
           submitLabel={t("closeForGood")}
           isDangerous
-          onSubmit={() => api.POST("/v1/stock/value/close", { body: { month } })}
+          onSubmit={() => api.POST("/v1/stock/value/close", { body: { month, confirmed: hasMissing } })}
           onClose={() => setOpen(false)}
         >
-          {Object.values(sum).some(({ missing }) => missing > 0) && (
-            <Alert type="warning" showIcon title={t("closeMissing")} />
-          )}
+          {hasMissing && <Alert type="warning" showIcon title={t("closeMissing")} />}
           <p>{t("closeHint")}</p>
         </FormDialog>
       )}

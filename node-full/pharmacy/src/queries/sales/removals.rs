@@ -1,6 +1,7 @@
 //! Finds the write-offs, returns and shipments that a row of the stock card makes or reverses.
 //!
-//! A shipment under an order, or out of the network, is a sale. Goods that come back reverse the movement with which they left.
+//! A shipment under an order, or out of the network, is a sale. Goods that come back reverse the movement with which they left,
+//! but only its customer can reverse a sale.
 //! A customer's return that is sent back to it is sold again, at the same price.
 
 use super::{
@@ -20,10 +21,13 @@ use crate::domain::{
     },
     trade::service::{orders, orders::statement::SALES, returns::OriginCheck},
 };
-use medproof_core::{identity::PackId, log::LeafIndex};
+use medproof_core::{
+    identity::{MemberId, PackId},
+    log::LeafIndex,
+};
 use medproof_ledger::items::{self, CanonicalItem};
 use medproof_platform::{api::problem::Problem, history};
-use medproof_rules::body::Act;
+use medproof_rules::body::{Act, OUTSIDE, number};
 use std::collections::BTreeMap;
 
 /// Goods that leave other than to a patient, or that come back.
@@ -70,12 +74,14 @@ impl OriginReader<'_> {
             }
             Position::Log(at) if flows.returned < 0 || flows.received > 0 => {
                 let mut found = Vec::new();
-                for (terms, units) in self.earlier_shipments(LeafIndex(at))? {
+                for ((terms, sender), units) in self.earlier_shipments(LeafIndex(at))? {
                     let units = signed(units).min(flows.received - flows.returned);
                     let cancelled = units.min(-flows.returned);
                     flows.returned += cancelled;
                     flows.received -= units - cancelled;
-                    found.push(self.shipment(terms, units)?);
+                    let removal = self.shipment(terms, units)?;
+                    let stands = sender.is_some() && sender != self.customer(terms)?;
+                    found.push(if stands { Removal { kind: RemovalKind::Return, ..removal } } else { removal });
                 }
                 Ok(found)
             }
@@ -113,32 +119,44 @@ impl OriginReader<'_> {
         Ok(Removal { left_at: Position::Log(left_at), units, kind })
     }
 
-    /// Counts the row's units that the event `at` brings back, by the terms on which they left.
-    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<Terms, u64>, Problem> {
+    fn customer(&self, terms: Terms) -> Result<Option<MemberId>, Problem> {
+        Ok(match history::act_at(&self.books.book.index(), LeafIndex(terms.sold_at))? {
+            Act::Ship(fields) => Some(fields.consignee),
+            Act::ShipOutside(_) => Some(OUTSIDE),
+            _ => None,
+        })
+    }
+
+    /// Counts the row's units that the event `at` brings back, by the terms on which they left and by who has sent them back.
+    /// Nobody has if their shipment is cancelled.
+    fn earlier_shipments(&self, at: LeafIndex) -> Result<BTreeMap<(Terms, Option<MemberId>), u64>, Problem> {
         let index = self.books.book.index();
         let act = history::act_at(&index, at)?;
-        let mut returned = Vec::new();
+        let mut returned = BTreeMap::<_, Vec<_>>::new();
         for item in items::affected_by(&act) {
-            let is_back = match act {
-                Act::Receive(_) => {
-                    let path = item.path(&index.paths());
-                    history::is_returned(&index, &path, at)?
-                        || history::receipts_from_outside(&index, &path)?.contains(&at)
+            let path = item.path(&index.paths());
+            let sender = match (&act, history::last_journey(&index, &path, at)?) {
+                (Act::Receive(_), Some((sent, kind @ number::RETURN))) => Some(index.sender(kind, sent)?),
+                (Act::Receive(_), _) if history::receipts_from_outside(&index, &path)?.contains(&at) => Some(OUTSIDE),
+                (Act::Return(_), _)
+                    if ARRIVED.contains(self.books.book.rows(), &(self.books.member, at.0, path))?
+                        || history::arrived_with_return(&index, &item, at)? =>
+                {
+                    Some(index.sender(number::RETURN, at)?)
                 }
-                Act::Return(_) => {
-                    ARRIVED.contains(self.books.book.rows(), &(self.books.member, at.0, item.path(&index.paths())))?
-                        || history::arrived_with_return(&index, &item, at)?
-                }
-                _ => matches!(act, Act::ShipCancel(_)),
+                (Act::ShipCancel(_), _) => None,
+                _ => continue,
             };
-            returned.extend(is_back.then_some(item));
+            returned.entry(sender).or_default().push(item);
         }
         let mut terms = TermsReader::new(self.books, &index, &self.row.key.product);
         let mut origin = OriginCheck::new(&index, self.books.member, at);
         let mut counts = BTreeMap::new();
-        for (pack, units) in self.packs_of_row(returned, at)? {
-            if let Some(left_at) = origin.last_sending(&pack)? {
-                *counts.entry(terms.read(&pack, left_at, at)?).or_default() += units;
+        for (sender, items) in returned {
+            for (pack, units) in self.packs_of_row(items, at)? {
+                if let Some(left_at) = origin.last_sending(&pack)? {
+                    *counts.entry((terms.read(&pack, left_at, at)?, sender)).or_default() += units;
+                }
             }
         }
         Ok(counts)

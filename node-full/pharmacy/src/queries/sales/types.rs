@@ -32,6 +32,9 @@ pub struct StockValue {
 pub struct NewMonthClose {
     /// The month, `YYYY-MM`.
     pub month: String,
+    /// Closes it although some costs or prices are missing. They then stay missing in that month.
+    #[serde(default)]
+    pub confirmed: bool,
 }
 
 /// The close of a month, after which its report never changes.

@@ -87,6 +87,10 @@ pub fn close(node: &Node, caller: &Caller, new: &NewMonthClose) -> Result<MonthC
     let log_size = node.view().log_size().0;
     report.closed_months.push((period, log_size));
     let statement = report.read()?;
+    let has_missing = statement.0.values().flat_map(|row| row.figures.all()).any(|sum| sum.missing > 0);
+    if has_missing && !new.confirmed && report.closed(period)?.is_none() {
+        return Err(invalid::value("month", month, "invalid.month-missing").extra("is_confirmable", true));
+    }
     let close = MonthClose { time_ms: node.clock().now().0, staff: caller.subject.clone() };
     let month = ClosedMonth { close, currency: report.currency, log_size };
     Ok(node.db().write(caller.member, |tx| closing::save(tx, (caller.member, first), month, statement))?)

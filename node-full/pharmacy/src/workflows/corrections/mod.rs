@@ -1,10 +1,11 @@
 //! Corrections that reach from a receipt to its stock, its money and its patients.
 
+pub mod assignment;
 mod batch;
 pub mod expiry;
 pub mod late_move;
 mod lines;
-pub mod order;
+mod order;
 pub mod pack_size;
 pub mod receipt;
 pub(crate) mod recorded_size;

@@ -1,80 +1,61 @@
-//! Takes a delivery off its order, or puts it on one.
+//! Takes a receipt off its order, or puts it on one.
 
-use super::scanned;
+use super::{
+    assignment::{goods_receipt_of, packs_of},
+    scanned,
+};
 use crate::{
     domain::{
-        prices::{
-            Price,
-            costs::{AMENDMENTS, Amendment, event_receipt},
-        },
-        settings,
-        stock::{
-            counted::service::{batch::signed, writer::JournalWriter},
-            notes::MovementNote,
-        },
-        trade::{
-            service::orders::{self, receipts::Purchase},
-            types::orders::{OrderAssignment, PurchaseOrder},
-        },
+        money::Money,
+        stock::counted::service::{batch::signed, writer::JournalWriter},
+        trade::service::orders::receipts::Purchase,
     },
     workflows::{
         goods_in::{
-            service::{arrived::item_of, execution::packs_id},
-            types::{DeliveryLine, GoodsReceipt, ReceiptAction},
+            service::execution::packs_id,
+            types::{GoodsReceipt, ReceiptAction},
         },
         recalls::service::journeys::Journeys,
     },
 };
-use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
-use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
-use medproof_platform::{
-    api::{invalid, names, problem::Problem},
-    history,
+use medproof_core::{
+    hash::Digest,
+    identity::{Lot, ProductCode},
+    log::LeafIndex,
 };
+use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::number;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Puts a delivery that has no goods receipt on the order with this number or ID, or takes it off again.
-/// Its packs get the order's price as their cost.
-pub fn assign(node: &Node, member: MemberId, name: &str, request: &OrderAssignment) -> Result<PurchaseOrder, Problem> {
-    let purchase = Purchase::find(node, member, name)?;
-    let view = node.view();
-    let index = &LedgerIndex::new(&view);
-    let refusal = |cause| invalid::value("code", &request.code, cause);
-    let line = DeliveryLine { code: request.code.clone(), ..DeliveryLine::default() };
-    let Some(ItemReference::Pack(pack)) = item_of(index, &line) else {
-        return Err(refusal("invalid.order-assign-pack"));
-    };
-    let mut last = None;
-    for (at, kind) in Journeys::new(index).events(&index.paths().pack(&pack))? {
-        if kind == number::RECEIVE && index.sender(kind, at)? == member {
-            last = Some(at);
-        }
+/// The cost of a pack of each batch.
+pub(super) type BatchCosts = BTreeMap<(ProductCode, Lot), Money>;
+
+/// Moves the packs that members have shipped from the receipt's old order to its new one, and returns their new costs.
+pub(super) fn move_shipped(
+    journal: &JournalWriter<'_>,
+    (id, receipt): (&Digest, &GoodsReceipt),
+    [old, new]: [Option<&Purchase>; 2],
+    currency: &str,
+) -> Result<BatchCosts, Problem> {
+    let Some(events) = ledger_receipts(journal, (id, receipt))? else { return Ok(BatchCosts::new()) };
+    let packs = packs_of(&journal.index, &events)?;
+    // The events of a receipt that had its order from the start name it.
+    let is_corrected = receipt.corrections.iter().any(|it| it.new_order.is_some());
+    if let Some(old) = old
+        && old.unassign(journal.tx, &packs)? == 0
+        && !is_corrected
+    {
+        return Err(old.refusal("invalid.order-unassign"));
     }
-    let at = last.ok_or_else(|| refusal("invalid.order-assign-pack"))?;
-    if goods_receipt_of(index, member, at)?.is_some() {
-        return Err(invalid::parameter("code").because("invalid.order-assign-receipt"));
+    let Some(new) = new else { return Ok(BatchCosts::new()) };
+    let has_others = receipt.lines.iter().any(|it| matches!(it.action, ReceiptAction::Count | ReceiptAction::Record));
+    if new.assign(journal.tx, &packs, None)? == 0 && !has_others {
+        return Err(new.refusal("invalid.order-assign"));
     }
-    let events = &BTreeSet::from([at]);
-    node.db().write(member, |tx| {
-        if request.undo {
-            return purchase.unassign(tx, events);
-        }
-        purchase.assign(tx, events)?;
-        let currency = settings::read(tx, member)?.currency;
-        let received_ms = history::block_time(index, at)?.0;
-        for (product, lot) in purchase.whole_batches(events)? {
-            let price = purchase.price(&product, &currency)?.map(|it| Price::new(it, &currency, None));
-            let key = (member, product, (node.clock().now(), 0), event_receipt(at), lot);
-            AMENDMENTS.insert(tx, &key, &Amendment { received_ms, price })?;
-        }
-        Ok(())
-    })?;
-    node.local_changes().note(member, LocalChange::Orders);
-    orders::show(node, member, name)
+    new.batch_costs(journal.tx, &events, currency)
 }
 
-/// Makes the goods of the receipt with this ID outstanding again.
+/// Makes the other goods of the receipt with this ID outstanding again.
 pub(super) fn take_off(
     journal: &JournalWriter<'_>,
     (id, receipt): (&Digest, &GoodsReceipt),
@@ -82,17 +63,15 @@ pub(super) fn take_off(
 ) -> Result<(), Problem> {
     let scanned = purchase.unlink_packs(journal.tx, &packs_id(journal.booking.member, id))?;
     scanned.into_iter().try_for_each(|(product, packs)| purchase.book_correction(journal.tx, (product, -packs)))?;
-    ledger_receipts(journal, (id, receipt))?.map_or(Ok(()), |events| purchase.unassign(journal.tx, &events))?;
     book_counted(journal, receipt, purchase, -1)
 }
 
-/// Counts the goods of the receipt with this ID for an order. Refuses those that the order does not expect.
+/// Counts the other goods of the receipt with this ID for an order. Refuses those that the order does not expect.
 pub(super) fn put_on(
     journal: &JournalWriter<'_>,
     (id, receipt): (&Digest, &GoodsReceipt),
     purchase: &Purchase,
 ) -> Result<(), Problem> {
-    ledger_receipts(journal, (id, receipt))?.map_or(Ok(()), |events| purchase.assign(journal.tx, &events))?;
     book_counted(journal, receipt, purchase, 1)?;
     let mut packs = BTreeSet::new();
     for line in receipt.lines.iter().filter(|line| line.action == ReceiptAction::Record && line.packs > 0) {
@@ -124,7 +103,7 @@ fn book_counted(
 }
 
 /// Finds the events with which a goods receipt has received members' packs, if it lists any.
-pub(super) fn ledger_receipts(
+fn ledger_receipts(
     journal: &JournalWriter<'_>,
     (id, receipt): (&Digest, &GoodsReceipt),
 ) -> Result<Option<BTreeSet<LeafIndex>>, Problem> {
@@ -144,10 +123,4 @@ pub(super) fn ledger_receipts(
         own.extend((goods_receipt_of(index, journal.booking.member, at)? == Some(*id)).then_some(at));
     }
     Ok((!batches.is_empty()).then_some(own))
-}
-
-/// Returns the ID of the member's goods receipt that has sent the event `at`.
-fn goods_receipt_of(index: &LedgerIndex<'_>, member: MemberId, at: LeafIndex) -> Result<Option<Digest>, Problem> {
-    let note = MovementNote::find(index.view(), member, &history::body_at(index, at)?.idempotency)?;
-    Ok(if let Some(MovementNote::Receipt(_, id)) = note { Some(Digest(id)) } else { None })
 }

@@ -169,7 +169,16 @@ fn commit(
 
 impl Correcting<'_, '_> {
     fn apply(mut self, new: &NewReceiptCorrection, purchase: Option<&Purchase>) -> Result<GoodsReceipt, Problem> {
-        let mut receipt = self.corrected(new, purchase)?;
+        let mut shipped = order::BatchCosts::new();
+        if self.corrected_order(new)? != self.earlier.order {
+            shipped = order::move_shipped(
+                self.journal,
+                (&self.id, &self.earlier),
+                [purchase, self.new_order],
+                &self.currency,
+            )?;
+        }
+        let mut receipt = self.corrected(new, purchase, &shipped)?;
         let correction = self.describe(&receipt);
         if correction.supplier.is_none() && receipt.order == self.earlier.order && correction.lines.is_empty() {
             let is_repeat = receipt.corrections.last().is_some_and(|last| last.reason == self.reason);
@@ -214,16 +223,25 @@ impl Correcting<'_, '_> {
         Ok(receipt)
     }
 
-    /// Returns the receipt with the requested values.
-    fn corrected(&self, new: &NewReceiptCorrection, old_order: Option<&Purchase>) -> Result<GoodsReceipt, Problem> {
+    fn corrected_order(&self, new: &NewReceiptCorrection) -> Result<Option<String>, Problem> {
+        match (self.earlier.order.clone().filter(|_| !new.without_order), self.new_order) {
+            (Some(old), Some(new)) if !new.is_named(&old) => {
+                Err(invalid::value("order", &old, "invalid.receipt-has-order"))
+            }
+            (old, new) => Ok(old.or_else(|| new.map(Purchase::name))),
+        }
+    }
+
+    /// Returns the receipt with the requested values. `shipped` has the new costs of members' packs.
+    fn corrected(
+        &self,
+        new: &NewReceiptCorrection,
+        old_order: Option<&Purchase>,
+        shipped: &order::BatchCosts,
+    ) -> Result<GoodsReceipt, Problem> {
         let mut receipt = self.earlier.clone();
         receipt.supplier = checked_text("supplier", new.supplier.as_deref())?.or(receipt.supplier);
-        receipt.order = match (receipt.order.filter(|_| !new.without_order), self.new_order) {
-            (Some(old), Some(new)) if !new.is_named(&old) => {
-                return Err(invalid::value("order", &old, "invalid.receipt-has-order"));
-            }
-            (old, new) => old.or_else(|| new.map(Purchase::name)),
-        };
+        receipt.order = self.corrected_order(new)?;
         let is_received = |line: &&mut ReceiptLine| line.action != ReceiptAction::InStock;
         let mut prices = BTreeMap::new();
         let mut seen = BTreeSet::new();
@@ -240,7 +258,6 @@ impl Correcting<'_, '_> {
             }
         }
         let currency = receipt.currency.clone().unwrap_or_else(|| self.currency.clone());
-        let shipped = self.shipped_for_new_order()?;
         for line in receipt.lines.iter_mut().filter(is_received) {
             if new.reverse {
                 lines::set_amount(line, (0, 0), self.contents(line)?)?;
@@ -252,8 +269,11 @@ impl Correcting<'_, '_> {
             };
             // A price that came from the wrong order goes with it.
             let is_ordered = line.price.is_none() || line.price == price_on(old_order.or(self.former_order))?;
-            let is_its = line.action != ReceiptAction::Receive || shipped.contains(&goods);
-            let ordered = price_on(self.new_order.filter(|_| is_ordered && is_its))?;
+            let ordered = match line.action {
+                _ if !is_ordered => None,
+                ReceiptAction::Receive => shipped.get(&goods).map(|it| Price::new(*it, &self.currency, None).price),
+                _ => price_on(self.new_order)?,
+            };
             let Some(price) = prices.get(&goods).or(ordered.as_ref()) else { continue };
             if currency != self.currency || (line.expiry.is_none() && line.action != ReceiptAction::Count) {
                 return Err(refusal(line, "invalid.receipt-old"));
@@ -263,12 +283,6 @@ impl Correcting<'_, '_> {
         self.batches.iter().try_for_each(|change| rename(&mut receipt, change).map(drop))?;
         costs::add_amounts(&mut receipt, currency);
         Ok(receipt)
-    }
-
-    /// Lists the batches of members' packs that the new order's price applies to. Others may have orders of their own.
-    fn shipped_for_new_order(&self) -> Result<Vec<(ProductCode, Lot)>, Problem> {
-        let Some(purchase) = self.new_order else { return Ok(Vec::new()) };
-        purchase.whole_batches(&order::ledger_receipts(self.journal, (&self.id, &self.earlier))?.unwrap_or_default())
     }
 
     fn describe(&self, receipt: &GoodsReceipt) -> ReceiptCorrection {

@@ -106,7 +106,7 @@ pub(crate) async fn assign(
 ) -> Result<Response, Problem> {
     let assignment = request::json(&context, &bytes)?;
     let member = context.caller()?.member;
-    Ok(response::json(&block_in_place(|| corrections::order::assign(&app.node, member, &name, &assignment))?))
+    Ok(response::json(&block_in_place(|| corrections::assignment::assign(&app.node, member, &name, &assignment))?))
 }
 
 /// Issues an invoice for an order.

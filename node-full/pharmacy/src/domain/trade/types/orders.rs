@@ -64,8 +64,14 @@ pub struct CancelOrderRequest {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct OrderAssignment {
-    /// The code of one of its packs. It stands for all of the supplier's packs that were received with it.
-    pub code: String,
+    /// The codes of packs or cases. Each stands for all of the supplier's packs that were received with it.
+    pub codes: Vec<String>,
+    /// Counts only these packs and cases.
+    #[serde(default)]
+    pub only: bool,
+    /// The reason for accepting packs that do not fit the order.
+    #[serde(default)]
+    pub override_reason: Option<String>,
     /// Takes the delivery off the order again.
     #[serde(default)]
     pub undo: bool,

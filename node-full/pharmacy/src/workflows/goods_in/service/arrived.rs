@@ -127,7 +127,7 @@ impl ArrivedPacks {
 }
 
 /// Returns the pack or the case that a line names, if any.
-pub(crate) fn item_of(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Option<ItemReference> {
+fn item_of(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Option<ItemReference> {
     match parse_line(index, line).ok()? {
         ParsedLine::Unit(sscc) => Some(ItemReference::Unit(sscc)),
         ParsedLine::Goods(goods) => goods.pack().map(ItemReference::Pack),

@@ -10,7 +10,7 @@
 
 pub mod adapters;
 mod advices;
-pub(crate) mod arrived;
+mod arrived;
 mod checks;
 mod contracts;
 mod controlled;

@@ -1,97 +1,152 @@
-//! Puts receipts that are on the ledger on the order that they did not name. The seller learns of it from the buyer's statement.
+//! Puts packs on the order that neither their shipment nor their receipt names. The seller learns of it from the buyer's
+//! statement.
 
 use super::{
+    agreed_price,
     compare::{Allowance, Direction},
+    document::checked_text,
     invoices,
     movement_reader::MovementReader,
     open,
     receipts::Purchase,
-    store::{self, ASSIGNED, Booking},
+    store::{self, ASSIGNED, AssignedPacks, Booking, ReceivedPacks},
     tally::Tally,
     unordered, view,
 };
-use crate::domain::trade::types::orders::OrderLine;
+use crate::domain::{money::Money, trade::types::orders::OrderLine};
 use medproof_basics::db::{Readable, Transaction};
 use medproof_core::{
     hash::Digest,
-    identity::{Lot, ProductCode},
+    identity::{Lot, PackId, ProductCode},
     log::LeafIndex,
 };
 use medproof_ledger::items::affected_by;
 use medproof_platform::{
-    api::{invalid, problem::Problem},
+    api::{invalid, names::product_text, problem::Problem},
     history,
 };
-use medproof_rules::body::TradeId;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use medproof_rules::body::{Act, TradeId};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, btree_map::Entry};
 
 impl Purchase {
-    /// Counts the supplier's packs among the buyer's `receipts` for the order. Refuses those that it does not expect.
-    pub(crate) fn assign(&self, tx: &Transaction<'_>, receipts: &BTreeSet<LeafIndex>) -> Result<(), Problem> {
+    /// Puts those `packs` on the order that came from its supplier and have none. Returns the number that are assigned to
+    /// it then. Refuses packs that it does not expect, unless there is a reason to accept them.
+    pub(crate) fn assign(
+        &self,
+        tx: &Transaction<'_>,
+        packs: &ReceivedPacks,
+        reason: Option<&str>,
+    ) -> Result<usize, Problem> {
         let Self { orders, order } = self;
         let index = &orders.index();
         let mut reader = MovementReader::new(index);
-        let mut packs = Vec::new();
-        let mut new = Vec::new();
-        let earlier = assigned_to(tx, order.head.id)?;
-        for at in receipts.difference(&earlier) {
-            let receipt = reader.event(*at)?;
-            let found = unordered::assignable(orders, &mut reader, &order.head, &receipt)?;
-            if !found.is_empty() && !self.is_on_other_order(tx, *at)? {
-                packs.extend(found);
-                new.push(at.0);
-                ASSIGNED.insert(tx, &(*at, order.head.id), &())?;
+        let mut new = ReceivedPacks::new();
+        for at in BTreeSet::from_iter(packs.iter().map(|(at, _)| *at)) {
+            let receipt = reader.event(at)?;
+            let taken = assignments(tx, at)?;
+            let supplied = unordered::assignable(orders, &mut reader, &order.head, &receipt)?;
+            new.extend(supplied.intersection(packs).filter(|(_, pack)| !taken.contains_key(pack)).cloned());
+            ASSIGNED.insert(tx, &(at, order.head.id), &())?;
+        }
+        if !new.is_empty() {
+            let override_reason = reason.map(|reason| checked_text("override", reason)).transpose()?;
+            self.book(tx, &Digest::ZERO, &Booking { override_reason, ..self.assignment(&new) })?;
+            if reason.is_none() {
+                self.require_expected(tx, &new)?;
             }
         }
-        if new.is_empty() {
-            return if receipts.is_disjoint(&earlier) { Err(self.refusal("invalid.order-assign")) } else { Ok(()) };
-        }
-        let tally = Tally::with_reserved(orders, tx, order)?;
-        if let Some(problem) =
-            Allowance::new(index, order, &tally, Direction::Receiving, &|_| false)?.take_packs(&packs)?
-        {
-            return Err(problem.advise("advice.order-assign"));
-        }
-        self.book(tx, &Digest::ZERO, &Booking { assigned: new, ..self.booking(&[]) }).map(drop)
+        Ok(assigned_to(tx, order.head.id)?.intersection(packs).count())
     }
 
-    /// Reverses [`Self::assign`]. Refuses receipts that the ledger itself has on an order, and packs that are billed.
-    pub(crate) fn unassign(&self, tx: &Transaction<'_>, receipts: &BTreeSet<LeafIndex>) -> Result<(), Problem> {
-        let head = &self.order.head;
-        let assigned = Vec::from_iter(assigned_to(tx, head.id)?.intersection(receipts).map(|at| at.0));
-        if assigned.is_empty() {
-            return Err(self.refusal("invalid.order-unassign"));
+    /// Reverses [`Self::assign`], and returns the number of packs that it has taken off. Refuses packs that are billed.
+    pub(crate) fn unassign(&self, tx: &Transaction<'_>, packs: &ReceivedPacks) -> Result<usize, Problem> {
+        let Self { orders, order } = self;
+        let assigned = &assigned_to(tx, order.head.id)? & packs;
+        if !assigned.is_empty() {
+            let lines = || view::lines(&orders.index(), order, &Tally::with_reserved(orders, tx, order)?);
+            let before = lines()?;
+            let booking = Booking { is_return: true, is_correction: true, ..self.assignment(&assigned) };
+            open::mark(tx, &order.head, self.book(tx, &Digest::ZERO, &booking)?)?;
+            self.require_unbilled(&before, &lines()?)?;
         }
-        let booking = Booking { assigned, is_return: true, is_correction: true, ..self.booking(&[]) };
-        let lines =
-            || view::lines(&self.orders.index(), &self.order, &Tally::with_reserved(&self.orders, tx, &self.order)?);
-        let before = lines()?;
-        open::mark(tx, head, self.book(tx, &Digest::ZERO, &booking)?)?;
-        self.require_unbilled(&before, &lines()?)
+        Ok(assigned.len())
     }
 
-    /// Lists the batches of `receipts` whose packs would all count for the order, so that its price applies to them.
-    pub(crate) fn whole_batches(&self, receipts: &BTreeSet<LeafIndex>) -> Result<Vec<(ProductCode, Lot)>, Problem> {
+    /// Returns the average ordered price of each batch in the buyer's `receipts`, if all its packs have one.
+    pub(crate) fn batch_costs(
+        &self,
+        rows: &impl Readable,
+        receipts: &BTreeSet<LeafIndex>,
+        currency: &str,
+    ) -> Result<BTreeMap<(ProductCode, Lot), Money>, Problem> {
         let index = &self.orders.index();
         let mut reader = MovementReader::new(index);
-        let mut batches = BTreeMap::new();
-        for at in receipts {
-            let receipt = reader.event(*at)?;
-            let own =
-                HashSet::<_>::from_iter(unordered::assignable(&self.orders, &mut reader, &self.order.head, &receipt)?);
-            for pack in history::packs_at(index, affected_by(&receipt.body.act), *at)? {
-                let Some(leaf) = index.lot_of(&pack)? else { continue };
-                *batches.entry((pack.product.clone(), leaf.lot)).or_insert(true) &= own.contains(&pack);
+        let mut known = BTreeMap::new();
+        let mut prices = BTreeMap::<_, Vec<_>>::new();
+        for at in receipts.iter().copied() {
+            let assigned = assignments(rows, at)?;
+            for item in affected_by(&reader.event(at)?.body.act) {
+                let shipment = history::last_journey(index, &item.path(&index.paths()), at)?;
+                let shipment = shipment.map(|(at, _)| reader.event(at)).transpose()?;
+                let shipped_on =
+                    shipment.and_then(|it| if let Act::Ship(ship) = &it.body.act { ship.trade } else { None });
+                for pack in reader.packs_at(item, at)? {
+                    let Some(leaf) = index.lot_of(&pack)? else { continue };
+                    let step = assigned.get(&pack).copied().or(shipped_on);
+                    let price = match known.entry((step, pack.product.clone())) {
+                        Entry::Occupied(price) => *price.get(),
+                        Entry::Vacant(new) => *new.insert(self.price_under(step, &pack.product, currency)?),
+                    };
+                    prices.entry((pack.product, leaf.lot)).or_default().push(price);
+                }
             }
         }
-        Ok(batches.into_iter().filter_map(|(batch, is_whole)| is_whole.then_some(batch)).collect())
+        let average = |prices: Vec<_>| Money::average(&prices.into_iter().collect::<Option<Vec<_>>>()?, currency);
+        Ok(prices.into_iter().filter_map(|(batch, prices)| Some((batch, average(prices)?))).collect())
+    }
+
+    /// Builds a refusal whose text names the order.
+    pub(crate) fn refusal(&self, cause: &'static str) -> Problem {
+        invalid::parameter("order").because(cause).with("number", self.order.label())
+    }
+
+    fn price_under(
+        &self,
+        step: Option<TradeId>,
+        product: &ProductCode,
+        currency: &str,
+    ) -> Result<Option<Money>, Problem> {
+        step.map_or(Ok(None), |step| agreed_price(&self.orders, (self.order.head.buyer, step), product, currency))
+    }
+
+    fn assignment(&self, packs: &ReceivedPacks) -> Booking {
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for (at, pack) in packs {
+            groups.entry((at.0, product_text(&pack.product))).or_default().push(pack.serial.as_str().to_owned());
+        }
+        let assigned =
+            groups.into_iter().map(|((receipt, product), serials)| AssignedPacks { receipt, product, serials });
+        Booking { assigned: assigned.collect(), ..self.booking(&[]) }
+    }
+
+    /// Fails if the order has no room for those of its `new` packs that have not gone back.
+    fn require_expected(&self, rows: &impl Readable, new: &ReceivedPacks) -> Result<(), Problem> {
+        let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
+        let new = HashSet::<_>::from_iter(new.iter().map(|(_, pack)| pack));
+        let kept = Vec::from_iter(tally.counted_packs().into_iter().filter(|pack| new.contains(pack)));
+        let index = &self.orders.index();
+        let mut allowance =
+            Allowance::new(index, &self.order, &tally, Direction::Receiving, &|pack| new.contains(pack))?;
+        allowance.take_packs(&kept)?.map_or(Ok(()), |problem| Err(problem.advise("advice.order-assign")))
     }
 
     /// Fails if the invoices cover packs that have left the order, because the right order would bill them again.
     /// Invoices in advance wait for other packs.
     fn require_unbilled(&self, before: &[OrderLine], after: &[OrderLine]) -> Result<(), Problem> {
         let invoices = invoices::net(&self.orders, &self.order.head)?;
-        invoices::require_documents(&self.order, &invoices)?;
+        if invoices.iter().any(|it| it.lines.is_none()) {
+            return Err(self.refusal("invalid.order-unassign-unknown"));
+        }
         let billed = invoices::billed_packs(&invoices);
         let kept = |line: &OrderLine| line.in_transit + line.received;
         let is_billed = |old: &OrderLine| {
@@ -101,23 +156,18 @@ impl Purchase {
         };
         if before.iter().any(is_billed) { Err(self.refusal("invalid.order-unassign-billed")) } else { Ok(()) }
     }
-
-    /// Returns true if the receipt is on another order to the same supplier.
-    fn is_on_other_order(&self, rows: &impl Readable, at: LeafIndex) -> Result<bool, Problem> {
-        for key in ASSIGNED.under(rows, &at).keys() {
-            let Some(other) = self.orders.of_step(key?.1)? else { continue };
-            if other.seller == self.seller() && assigned_to(rows, other.id)?.contains(&at) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    fn refusal(&self, cause: &'static str) -> Problem {
-        invalid::parameter("order").because(cause).with("number", self.order.label())
-    }
 }
 
-fn assigned_to(rows: &impl Readable, order: TradeId) -> Result<BTreeSet<LeafIndex>, Problem> {
+/// Returns the order of each assigned pack of the receipt `at`.
+fn assignments(rows: &impl Readable, at: LeafIndex) -> Result<HashMap<PackId, TradeId>, Problem> {
+    let mut found = HashMap::new();
+    for key in ASSIGNED.under(rows, &at).keys() {
+        let (_, order) = key?;
+        found.extend(assigned_to(rows, order)?.into_iter().filter(|it| it.0 == at).map(|(_, pack)| (pack, order)));
+    }
+    Ok(found)
+}
+
+fn assigned_to(rows: &impl Readable, order: TradeId) -> Result<ReceivedPacks, Problem> {
     Ok(store::assigned(store::bookings(rows, order)?.iter().map(|(_, it)| it)))
 }

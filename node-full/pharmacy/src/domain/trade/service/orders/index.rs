@@ -332,7 +332,8 @@ fn add_step(
 fn note_assigned(tx: &Transaction<'_>, head: &OrderHead, at: LeafIndex, statement: Option<Value>) -> Result {
     let bookings = statement.and_then(|it| Vec::<Booking>::deserialize(it.get("bookings")?).ok());
     let Some((seller, bookings)) = head.seller.zip(bookings) else { return Ok(()) };
-    for receipt in bookings.into_iter().flat_map(|it| it.assigned).map(LeafIndex).filter(|it| *it < at) {
+    for receipt in bookings.into_iter().flat_map(|it| it.assigned).map(|it| LeafIndex(it.receipt)).filter(|it| *it < at)
+    {
         ASSIGNED.insert(tx, &(receipt, head.id), &())?;
         REASSIGNMENTS.insert(tx, &(seller, at, receipt), &())?;
     }

@@ -75,6 +75,7 @@ pub(crate) use product::{product_key, product_key_text};
 use serde_json::json;
 use std::collections::BTreeMap;
 use store::OutsideOrder;
+pub(crate) use store::ReceivedPacks;
 use tokio::{sync::OwnedMutexGuard, task::block_in_place, time::timeout};
 
 /// An order with the contents that this node has.

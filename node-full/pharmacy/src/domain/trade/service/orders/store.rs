@@ -5,8 +5,13 @@ use crate::domain::trade::types::orders::OrderNote;
 use medproof_basics::{
     db::{Json, Readable, Table},
     error::Result,
+    identifiers::parse_product,
 };
-use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
+use medproof_core::{
+    hash::Digest,
+    identity::{MemberId, PackId, Serial},
+    log::LeafIndex,
+};
 use medproof_rules::body::TradeId;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,9 +42,18 @@ pub(super) struct Booking {
     pub(super) is_reserved: bool,
     #[serde(default)]
     pub(super) recorded: Option<RecordedPacks>,
-    /// The log indexes of receipts that named no order, and that it puts on this one. A return takes them off again.
+    /// The packs that were received on no order, and that it puts on this one. A return takes them off again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) assigned: Vec<u64>,
+    pub(super) assigned: Vec<AssignedPacks>,
+}
+
+/// The packs of one product that came with one event.
+#[derive(Debug, Deserialize, Serialize)]
+pub(super) struct AssignedPacks {
+    /// The log index of their receipt.
+    pub(super) receipt: u64,
+    pub(super) product: String,
+    pub(super) serials: Vec<String>,
 }
 
 /// The outside packs that a receipt recorded on the ledger.
@@ -56,15 +70,22 @@ pub(super) fn bookings(rows: &impl Readable, order: TradeId) -> Result<Vec<(Dige
     BOOKINGS.under(rows, &order).map(|row| row.map(|((_, request), booking)| (request, booking))).collect()
 }
 
-/// Returns the receipts that the bookings leave on their order.
-pub(super) fn assigned<'a>(bookings: impl IntoIterator<Item = &'a Booking>) -> BTreeSet<LeafIndex> {
-    let mut counts = BTreeMap::<u64, i64>::new();
+/// Packs, each after the log index of its receipt.
+pub(crate) type ReceivedPacks = BTreeSet<(LeafIndex, PackId)>;
+
+/// Returns the packs that the bookings leave assigned to their order.
+pub(super) fn assigned<'a>(bookings: impl IntoIterator<Item = &'a Booking>) -> ReceivedPacks {
+    let mut counts = BTreeMap::<_, i64>::new();
     for booking in bookings {
-        for at in &booking.assigned {
-            *counts.entry(*at).or_default() += if booking.is_return { -1 } else { 1 };
+        for AssignedPacks { receipt, product, serials } in &booking.assigned {
+            let Some(product) = parse_product(product) else { continue };
+            for serial in serials.iter().filter_map(|it| Serial::new(it).ok()) {
+                let key = (LeafIndex(*receipt), PackId { product: product.clone(), serial });
+                *counts.entry(key).or_default() += if booking.is_return { -1 } else { 1 };
+            }
         }
     }
-    counts.into_iter().filter(|(_, count)| *count > 0).map(|(at, _)| LeafIndex(at)).collect()
+    counts.into_iter().filter_map(|(pack, count)| (count > 0).then_some(pack)).collect()
 }
 
 pub(super) fn shipments(rows: &impl Readable, order: TradeId) -> Result<Vec<TradeId>> {
@@ -76,7 +97,7 @@ pub(super) const OUTSIDE_ORDERS: Table<TradeId, Json<OutsideOrder>> = Table::new
 /// Bookings by order and request.
 pub(super) const BOOKINGS: Table<(TradeId, Digest), Json<Booking>> = Table::new("order-booking");
 
-/// For each receipt, the orders that a booking has ever put it on.
+/// For each receipt, the orders that a booking has ever put some of its packs on.
 pub(super) const ASSIGNED: Table<(LeafIndex, TradeId), ()> = Table::new("order-assigned-receipt");
 
 /// Each seller's events that may change the order of its shipments: receipts that name one, and its buyers' statements.

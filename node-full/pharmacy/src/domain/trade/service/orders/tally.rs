@@ -156,17 +156,18 @@ impl Tally {
         }
         let mut reader = MovementReader::new(index);
         reader.last_day = last_day;
-        let mut assigned = store::assigned(tally.bookings.iter().map(|(_, it)| it));
+        let assigned = store::assigned(tally.bookings.iter().map(|(_, it)| it));
         // The other party's statement may name anything.
-        assigned.retain(|at| at.0 < orders.rows.position());
-        for position in related_events(orders, order, assigned.clone())? {
+        let receipts =
+            BTreeSet::from_iter(assigned.iter().map(|(at, _)| *at).filter(|at| at.0 < orders.rows.position()));
+        for position in related_events(orders, order, receipts.clone())? {
             let event = reader.event(position)?;
             let is_by_buyer = event.member == head.buyer;
             match &event.body.act {
                 _ if reader.is_too_late(&event) => {}
-                Act::Receive(_) if assigned.contains(&position) => {
+                Act::Receive(_) if receipts.contains(&position) => {
                     let packs = unordered::assignable(orders, &mut reader, head, &event)?;
-                    tally.packs.extend(packs.into_iter().map(|pack| (pack, true)));
+                    tally.packs.extend(packs.intersection(&assigned).map(|(_, pack)| (pack.clone(), true)));
                 }
                 Act::Ship(ship) if head.seller == Some(event.member) && ship.consignee == head.buyer => {
                     tally.add_shipment(orders, &mut reader, order, &event)?;

@@ -6,7 +6,7 @@ use super::{
     index::{OrderHead, Orders},
     movement_reader::{LoggedEvent, MovementReader},
     statement::Statement,
-    store,
+    store::{self, ReceivedPacks},
 };
 use medproof_core::{
     header::UnixMillis,
@@ -43,7 +43,7 @@ pub(crate) fn received_on_order(
     {
         return Ok(found);
     }
-    let mut sales = HashMap::<LeafIndex, Option<TradeId>>::new();
+    let mut sales = HashMap::<LeafIndex, (Option<TradeId>, HashMap<PackId, TradeId>)>::new();
     for item in affected_by(&shipment.body.act) {
         if matches!(&item, CanonicalItem::Pack(pack) if pack.product != *product) {
             continue;
@@ -52,14 +52,16 @@ pub(crate) fn received_on_order(
         let Act::Receive(receive) = &next.body.act else { continue };
         if let Entry::Vacant(new) = sales.entry(next.position) {
             let is_sale = |head: &OrderHead| head.buyer == next.member && head.seller == Some(shipment.member);
-            new.insert(match receive.trade.map_or(Ok(None), |step| orders.of_step(step))? {
-                Some(named) => is_sale(&named).then_some(named.id),
-                None => assigned_order(orders, next.position, end, is_sale)?,
-            });
+            let named = receive.trade.map_or(Ok(None), |step| orders.of_step(step))?;
+            let assigned =
+                if named.is_none() { assigned_orders(orders, next.position, end, is_sale)? } else { HashMap::new() };
+            new.insert((named.filter(is_sale).map(|head| head.id), assigned));
         }
-        if let Some(Some(order)) = sales.get(&next.position) {
-            let packs = history::packs_at(index, vec![item], at)?.into_iter();
-            found.extend(packs.filter(|pack| pack.product == *product).map(|pack| (pack, *order)));
+        let Some((named, assigned)) = sales.get(&next.position).filter(|it| it.0.is_some() || !it.1.is_empty()) else {
+            continue;
+        };
+        for pack in history::packs_at(index, vec![item], at)?.into_iter().filter(|pack| pack.product == *product) {
+            found.extend(named.or_else(|| assigned.get(&pack).copied()).map(|order| (pack, order)));
         }
     }
     Ok(found)
@@ -89,13 +91,14 @@ pub(crate) fn reassignments(
     Ok(found)
 }
 
-/// Finds the order on which the receipt `at` was, as of the log index `end`.
-fn assigned_order(
+/// Finds the orders to which the packs of the receipt `at` were assigned, as of the log index `end`.
+fn assigned_orders(
     orders: &Orders,
     at: LeafIndex,
     end: u64,
     is_sale: impl Fn(&OrderHead) -> bool,
-) -> Result<Option<TradeId>, Problem> {
+) -> Result<HashMap<PackId, TradeId>, Problem> {
+    let mut found = HashMap::new();
     for key in store::ASSIGNED.under(&orders.rows, &at).keys() {
         let Some(head) = orders.of_step(key?.1)?.filter(&is_sale) else { continue };
         let mut bookings = Vec::from_iter(store::bookings(&orders.rows, head.id)?.into_iter().map(|(_, it)| it));
@@ -103,22 +106,20 @@ fn assigned_order(
         if bookings.is_empty() || end < u64::MAX {
             bookings = Statement::received(orders, &head, head.buyer, end)?.bookings;
         }
-        if store::assigned(&bookings).contains(&at) {
-            return Ok(Some(head.id));
-        }
+        found.extend(store::assigned(&bookings).into_iter().filter(|it| it.0 == at).map(|(_, pack)| (pack, head.id)));
     }
-    Ok(None)
+    Ok(found)
 }
 
-/// Lists the packs that count for an order if the buyer puts `receipt` on it: those that came from its supplier, unless
+/// Lists the packs of `receipt` that the buyer can put on an order: those that came from its supplier, unless
 /// their shipment or the receipt names an order.
 pub(super) fn assignable(
     orders: &Orders,
     reader: &mut MovementReader<'_>,
     head: &OrderHead,
     receipt: &LoggedEvent,
-) -> Result<Vec<PackId>, Problem> {
-    let mut packs = Vec::new();
+) -> Result<ReceivedPacks, Problem> {
+    let mut packs = ReceivedPacks::new();
     let Act::Receive(receive) = &receipt.body.act else { return Ok(packs) };
     if receipt.member != head.buyer || has_order(orders, receive.trade)? {
         return Ok(packs);
@@ -135,7 +136,7 @@ pub(super) fn assignable(
             false
         };
         if is_supplied {
-            packs.extend(reader.packs_at(item, receipt.position)?);
+            packs.extend(reader.packs_at(item, receipt.position)?.into_iter().map(|pack| (receipt.position, pack)));
         }
     }
     Ok(packs)
