@@ -231,12 +231,60 @@ async fn a_return_that_skips_the_wholesaler_leaves_the_makers_sale() {
     middle.post("/v1/purchase-orders", order).await;
     maker.post(&format!("/v1/packs/ship?consignee={WHOLESALER}&order=W"), json!(codes[..2])).await;
     middle.post("/v1/packs/receive", json!(codes[..2])).await;
-    middle.post(&format!("/v1/packs/ship?consignee={HOSPITAL}"), json!([codes[0]])).await;
+    let lines = json!([{ "product": gtin(1), "quantity": 1 }]);
+    buyer
+        .post("/v1/purchase-orders", json!({ "number": "H", "supplier": { "member": WHOLESALER }, "lines": lines }))
+        .await;
+    middle.post(&format!("/v1/packs/ship?consignee={HOSPITAL}&order=H"), json!([codes[0]])).await;
     buyer.post("/v1/packs/receive", json!([codes[0]])).await;
     for (sender, code, packs) in [(buyer, &codes[0], 2), (middle, &codes[1], 1)] {
-        sender.post(&format!("/v1/packs/return?consignee={MANUFACTURER}"), json!([code])).await;
+        let sent = sender.send(&format!("/v1/packs/return?consignee={MANUFACTURER}"), &json!([code])).await;
+        assert_eq!(super::warnings(&sent), if packs == 2 { "returned-past-supplier" } else { "" });
         maker.post("/v1/packs/receive", json!([code])).await;
         assert_eq!(maker.get("/v1/purchase-orders/W").await["lines"][0]["received"], packs);
         assert_eq!(maker.get("/v1/stock/value").await["sum"]["revenue"]["amount"], format!("{}.00", 6 * packs));
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_receipt_of_several_returns_reverses_each_sale_once() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for round in 0..6 {
+        let node = TestNode::region(&unlimited()).await;
+        let [seller, buyer, third] = [HOSPITAL, OTHER_HOSPITAL, WHOLESALER].map(|it| Staff::of(&node, it));
+        let items = [&stock_up(seller).await[..4], &[CASE.into()]].concat();
+        let mut revenue = 0;
+        for (price, item) in (1..).zip(&items) {
+            sell(&node, &price.to_string(), json!([item])).await;
+            buyer.post("/v1/packs/receive", json!([item])).await;
+            let mut holder = buyer;
+            if rng.below(3) == 0 {
+                buyer.post(&format!("/v1/packs/ship?consignee={WHOLESALER}"), json!([item])).await;
+                third.post("/v1/packs/receive", json!([item])).await;
+                holder = third;
+                revenue += if item == CASE { 2 * price } else { price };
+            }
+            if rng.below(2) == 0 {
+                holder.post("/v1/packs/quarantine", json!([item])).await;
+            }
+            holder.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([item])).await;
+        }
+        seller.send("/v1/packs/receive", &json!(items)).await;
+        let amounts = seller.amounts().await;
+        assert!(amounts.ends_with(&format!(" 0 30 {revenue}")), "{round}: {amounts}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_pack_that_a_customer_has_returned_still_finds_its_own_delivery() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer, third] = [HOSPITAL, OTHER_HOSPITAL, WHOLESALER].map(|it| Staff::of(&node, it));
+    let pack = json!([stock_up(seller).await[0]]);
+    for (from, action, to) in [(seller, "ship", buyer), (buyer, "ship", third), (third, "return", buyer)] {
+        from.post(&format!("/v1/packs/{action}?consignee={}", to.member), pack.clone()).await;
+        to.post("/v1/packs/receive", pack.clone()).await;
+    }
+    order(buyer, 8, 1).await;
+    let assigned = buyer.post("/v1/purchase-orders/P8/assign", json!({ "codes": pack, "only": true })).await;
+    assert_eq!(assigned["status"], "delivered");
 }

@@ -55,6 +55,7 @@ export const DOUBTS = [
   "custody-gap",
   "shipped-without-order",
   "returned-without-order",
+  "returned-past-supplier",
 ] as const;
 
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */

@@ -85,6 +85,8 @@ pub enum Warning {
     ShippedWithoutOrder,
     /// The goods came from a member, but their return is on no order. That member does not learn of it.
     ReturnedWithoutOrder,
+    /// The packs were bought from another member than the one that gets them back, so no order can credit them.
+    ReturnedPastSupplier,
 }
 
 impl Warning {

@@ -218,6 +218,10 @@ export const MESSAGES = defineMessages({
     "The recipient has an open order for the goods that you have just shipped. If they are for that order, cancel the shipment and ship them from the order's page.",
     "收货单位有包含刚才所发药品的未完成订单。如属该订单，请取消发货，在订单页面重新发货。",
   ],
+  returnedPastSupplier: [
+    "You bought the packs that you have just returned from another member. They stay on that order, and the node cannot credit them. Settle the refund outside the node, or cancel the return and send them to your supplier.",
+    "刚才退货的药品购自另一成员单位，仍计入原订单，本系统无法为其开具红字发票。请另行结算退款，或取消退货后退给原供货单位。",
+  ],
   returnedWithoutOrder: [
     "The goods that you have just returned came from a member, which does not learn of a return without an order. If it gets them back, reverse the entry and choose that member as the supplier. If they came without one, write them off instead.",
     "刚才退货的药品来自成员单位，但未关联订单，对方不会收到退货信息。如退给该单位，请冲红后选择该成员单位重新退货；无订单到货的请改为报损。",

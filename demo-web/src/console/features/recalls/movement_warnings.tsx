@@ -32,4 +32,5 @@ const TEXTS = {
   "custody-gap": "movedFromOutside",
   "shipped-without-order": "shippedWithoutOrder",
   "returned-without-order": "returnedWithoutOrder",
+  "returned-past-supplier": "returnedPastSupplier",
 } as const;

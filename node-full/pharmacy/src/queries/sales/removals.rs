@@ -135,15 +135,16 @@ impl OriginReader<'_> {
         let mut returned = BTreeMap::<_, Vec<_>>::new();
         for item in items::affected_by(&act) {
             let path = item.path(&index.paths());
+            let has_arrived = |sent: LeafIndex| -> Result<_, Problem> {
+                Ok(ARRIVED.contains(self.books.book.rows(), &(self.books.member, sent.0, path))?
+                    || history::arrived_with_return(&index, &item, sent)?)
+            };
             let sender = match (&act, history::last_journey(&index, &path, at)?) {
-                (Act::Receive(_), Some((sent, kind @ number::RETURN))) => Some(index.sender(kind, sent)?),
+                // A receipt may also name goods that have entered the stock with their return.
+                (Act::Receive(_), Some((sent, number::RETURN))) if has_arrived(sent)? => continue,
+                (Act::Receive(_), Some((sent, number::RETURN))) => Some(index.sender(number::RETURN, sent)?),
                 (Act::Receive(_), _) if history::receipts_from_outside(&index, &path)?.contains(&at) => Some(OUTSIDE),
-                (Act::Return(_), _)
-                    if ARRIVED.contains(self.books.book.rows(), &(self.books.member, at.0, path))?
-                        || history::arrived_with_return(&index, &item, at)? =>
-                {
-                    Some(index.sender(number::RETURN, at)?)
-                }
+                (Act::Return(_), _) if has_arrived(at)? => Some(index.sender(number::RETURN, at)?),
                 (Act::ShipCancel(_), _) => None,
                 _ => continue,
             };

@@ -79,7 +79,7 @@ pub(super) fn goods_receipt_of(
     Ok(if let Some(MovementNote::Receipt(_, id)) = note { Some(Digest(id)) } else { None })
 }
 
-/// Finds the member's last receipt of each pack or case. A case stands for the packs that it had then.
+/// Finds the member's last receipt of each pack or case, other than of a return. A case stands for the packs that it had then.
 fn named_packs(index: &LedgerIndex<'_>, member: MemberId, codes: &[String]) -> Result<ReceivedPacks, Problem> {
     if !(1..=MAX_CODES).contains(&codes.len()) {
         return Err(invalid::parameter("codes").because("invalid.stock-lines").with("max", MAX_CODES));
@@ -94,8 +94,11 @@ fn named_packs(index: &LedgerIndex<'_>, member: MemberId, codes: &[String]) -> R
         };
         let item = item.ok_or_else(unknown)?;
         let mut last = None;
+        let mut is_return = false;
         for (at, kind) in journeys.events(&item.path(&index.paths()))? {
-            if kind == number::RECEIVE && index.sender(kind, at)? == member {
+            if history::is_sending(kind) {
+                is_return = kind == number::RETURN;
+            } else if kind == number::RECEIVE && !is_return && index.sender(kind, at)? == member {
                 last = Some(at);
             }
         }

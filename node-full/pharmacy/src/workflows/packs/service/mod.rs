@@ -22,7 +22,10 @@ use crate::domain::{
         counted::service::destroyed_boxes::DestroyedBoxes, inventory::service::book::MOVEMENT_KINDS,
         notes::MovementNote,
     },
-    trade::service::orders::{movement::OrderCheck, unordered},
+    trade::service::{
+        orders::{movement::OrderCheck, unordered},
+        returns,
+    },
 };
 use crate::workflows::stocktakes::service::booking::follow_surpluses;
 use entry::ParsedItem;
@@ -126,11 +129,16 @@ pub fn custody_warning(node: &Node, kind: EventKind, done: &ActionResult) -> Opt
     items::affected_by(&history::act_at(&index, receipt.index).ok()?).iter().any(has_gap).then_some(Warning::CustodyGap)
 }
 
-/// Warns if an order expects the goods of a shipment or a receipt whose request named none. A failed read is no error.
+/// Warns if an order expects the goods of a shipment or a receipt whose request named none, or if a return misses its
+/// order. A failed read is no error.
 pub fn order_warning(node: &Node, member: MemberId, kind: EventKind, done: &ActionResult) -> Option<Warning> {
-    let (number::SHIP | number::RECEIVE, Some(SubmitStatus::Accepted(receipt))) = (kind, &done.acted) else {
+    let (number::SHIP | number::RECEIVE | number::RETURN, Some(SubmitStatus::Accepted(receipt))) = (kind, &done.acted)
+    else {
         return None;
     };
+    if kind == number::RETURN {
+        return returns::skips_supplier(node, member, receipt.index).ok()?.then_some(Warning::ReturnedPastSupplier);
+    }
     let act = history::act_at(&LedgerIndex::new(&node.view()), receipt.index).ok()?;
     let warning = if kind == number::SHIP { Warning::ShippedWithoutOrder } else { Warning::OpenOrder };
     (!unordered::open_orders(node, member, items::affected_by(&act)).ok()?.is_empty()).then_some(warning)

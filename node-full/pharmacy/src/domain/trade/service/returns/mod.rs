@@ -31,8 +31,9 @@ use medproof_platform::{
     api::{invalid, problem::Problem},
     history,
 };
-use medproof_rules::body::{Act, number};
+use medproof_rules::body::{Act, Return, Ship, number};
 pub(crate) use origin::OriginCheck;
+use std::collections::BTreeMap;
 
 /// Fails if `act` returns a pack to a member that neither held it nor issued its product or lot.
 pub fn check_act(index: &LedgerIndex<'_>, sender: MemberId, act: &Act) -> Result {
@@ -80,6 +81,27 @@ pub(crate) fn refusals(
         refused.extend(movement::undelivered(node, sender, trade, &others)?);
     }
     Ok(refused)
+}
+
+/// Returns true if the return `at` has packs that its sender bought on an order from another member than the consignee.
+pub(crate) fn skips_supplier(node: &Node, sender: MemberId, at: LeafIndex) -> std::result::Result<bool, Problem> {
+    let view = node.view();
+    let index = &LedgerIndex::new(&view);
+    let act @ Act::Return(fields) = &history::act_at(index, at)? else { return Ok(false) };
+    let mut origin = OriginCheck::new(index, fields.consignee, at);
+    let mut by_sending = BTreeMap::<_, Vec<_>>::new();
+    for pack in history::packs_at(index, items::affected_by(act), at)? {
+        by_sending.entry(origin.last_sending(&pack)?).or_default().push(pack);
+    }
+    let mut others = Vec::new();
+    for (sent, packs) in by_sending {
+        match sent.map(|sent| history::act_at(index, LeafIndex(sent))).transpose()? {
+            Some(Act::Ship(Ship { consignee, .. }) | Act::Return(Return { consignee, .. })) if consignee == sender => {}
+            _ => others.extend(packs),
+        }
+    }
+    let bought = movement::bought_from_members(node, sender, others.iter().map(|pack| &pack.product))?;
+    Ok(others.iter().any(|pack| bought.contains(pack)))
 }
 
 /// Returns true if the holder of a pack has neither put it on the ledger, nor received it from outside the network.
