@@ -80,6 +80,24 @@ fn a_recall_is_closed_only_on_current_figures() {
 }
 
 #[test]
+fn packs_that_go_back_to_a_stopped_holder_add_to_its_last_figures() {
+    let mut net = start();
+    let [regulator, seller, buyer] = [0, 1, 2].map(|at| net.nodes[at].clone());
+    let code = seller.scan("A1");
+    seller.record("/v1/packs/register", "packs", &seller.packs(&["A1", "A2", "A3"].map(String::from)));
+    seller.json(&format!("pack ship {code} --to 3"));
+    wait_until("the pack has arrived", || buyer.call(&format!("pack receive {code}")).status.success());
+    let batch = format!("--product {} --lot L1", seller.product());
+    let progress = format!("recall progress {batch} --as regulator");
+    regulator.json(&format!("recall add {batch} --as regulator --yes"));
+    regulator.wait_for_output(&progress, "not collected 2");
+    net.send_command("stop 2");
+    buyer.json(&format!("pack return {code} --to 2"));
+    regulator.wait_for_output(&progress, "not collected 3");
+    assert!(regulator.output(&format!("recall close {batch}")).contains("on their way: 3"));
+}
+
+#[test]
 fn a_delivery_that_missed_its_order_is_put_on_it_for_both_parties() {
     let net = start();
     let [seller, buyer] = [1, 2].map(|at| net.nodes[at].clone());

@@ -288,3 +288,24 @@ async fn a_pack_that_a_customer_has_returned_still_finds_its_own_delivery() {
     let assigned = buyer.post("/v1/purchase-orders/P8/assign", json!({ "codes": pack, "only": true })).await;
     assert_eq!(assigned["status"], "delivered");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_counted_return_is_not_left_behind_when_its_receipt_finds_its_order() {
+    let node = TestNode::region(&unlimited()).await;
+    let [seller, buyer] = order_counted(&node).await;
+    let unnamed = |packs| json!({ "supplier": "Seller", "lines": goods("A1", packs)["lines"] });
+    let mut delivery = unnamed(10);
+    delivery["confirmed"] = true.into();
+    let path = format!("/v1/goods-in/{}/correct", buyer.post("/v1/goods-in", delivery).await["number"]);
+    seller.post(SHIP, goods("A1", 10)).await;
+    let entry = buyer.post("/v1/stock/return", unnamed(4)).await["entries"][0]["number"].take();
+    let request = json!({ "order": "PO-1", "reason": "Forgot" });
+    assert!(buyer.send(&path, &request).await.text().contains(&format!("stock reverse {entry}`")));
+    buyer.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Typo" })).await;
+    buyer.post(&path, request).await;
+    buyer.post("/v1/stock/return", goods("A1", 4)).await;
+    assert_eq!(
+        fields(&seller.get("/v1/purchase-orders/PO-1").await["lines"], &["received", "returned"]),
+        json!([[6, 4]])
+    );
+}

@@ -2,18 +2,27 @@
 
 use super::{
     assignment::{goods_receipt_of, packs_of},
+    batch::entries_of,
+    lines::refusal,
     scanned,
 };
 use crate::{
     domain::{
         money::Money,
-        stock::counted::service::{batch::signed, writer::JournalWriter},
-        trade::service::orders::receipts::Purchase,
+        stock::counted::{
+            service::{
+                batch::{Batch, signed},
+                corrections::Correction,
+                writer::JournalWriter,
+            },
+            types::EntryKind,
+        },
+        trade::service::orders::{is_same_name, receipts::Purchase},
     },
     workflows::{
         goods_in::{
             service::execution::packs_id,
-            types::{GoodsReceipt, ReceiptAction},
+            types::{GoodsReceipt, ReceiptAction, ReceiptLine},
         },
         recalls::service::journeys::Journeys,
     },
@@ -73,6 +82,9 @@ pub(super) fn put_on(
     purchase: &Purchase,
 ) -> Result<(), Problem> {
     book_counted(journal, receipt, purchase, 1)?;
+    for line in receipt.lines.iter().filter(|line| line.action == ReceiptAction::Count && purchase.seller().is_some()) {
+        require_no_return(journal, id, line)?;
+    }
     let mut packs = BTreeSet::new();
     for line in receipt.lines.iter().filter(|line| line.action == ReceiptAction::Record && line.packs > 0) {
         packs.extend(scanned::packs(
@@ -86,6 +98,26 @@ pub(super) fn put_on(
     counts.into_iter().try_for_each(|goods| purchase.book_correction(journal.tx, goods))?;
     let packs = packs.iter().map(|pack| (names::product_text(&pack.product), pack.serial.as_str().to_owned()));
     purchase.link_packs(journal.tx, &packs_id(journal.booking.member, id), packs.collect())
+}
+
+/// Fails if a line's goods may have gone back on no order, because the order would count them as kept. A return to the
+/// supplier of another receipt is of that one's goods.
+fn require_no_return(journal: &JournalWriter<'_>, id: &Digest, line: &ReceiptLine) -> Result<(), Problem> {
+    let batch = Batch::find(&journal.index, &names::product(&line.product)?, &names::lot(&line.lot)?)?;
+    let own = Vec::from_iter(entries_of(journal, *id, &batch)?.into_iter().map(|it| it.number));
+    let entries = journal.live_entries(&batch)?;
+    let others = entries.iter().filter(|it| it.kind == EntryKind::Receipt && !own.contains(&it.number));
+    let suppliers = Vec::from_iter(others.filter_map(|it| it.details.supplier.as_deref()));
+    let mut returns = BTreeMap::<u64, i64>::new();
+    for entry in entries.iter().filter(|it| it.kind == EntryKind::SupplierReturn && it.details.order.is_none()) {
+        let is_other = entry.details.supplier.iter().any(|name| suppliers.iter().any(|it| is_same_name(it, name)));
+        let root = Correction::root(journal.tx, journal.booking.member, entry.number)?;
+        if !is_other && own.first().is_some_and(|first| root > *first) {
+            *returns.entry(root).or_default() += entry.units.map_or(entry.change, |it| it.change);
+        }
+    }
+    let standing = returns.into_iter().find(|(_, units)| *units < 0);
+    standing.map_or(Ok(()), |(number, _)| Err(refusal(line, "invalid.receipt-returned").with("number", number)))
 }
 
 /// Adds the counted lines to the order, or with the sign -1 takes them off.

@@ -153,7 +153,8 @@ fn require_no_gaps(holders: &[HolderProgress], (unfinished, silent): (usize, usi
     let disputed = holders.iter().find_map(|it| it.disputed_lots.first());
     let is_unreached =
         holders.iter().filter_map(|it| it.patients).any(|it| it.reached < it.affected || it.is_incomplete());
-    let uncollected = holders.iter().filter_map(|it| Some(it.collection?.uncollected)).fold(0, u64::saturating_add);
+    let uncollected = holders.iter().map(|it| it.collection.map_or(it.packs.uncollected(), |it| it.uncollected));
+    let uncollected = uncollected.fold(0, u64::saturating_add);
     let outside = holders.iter().filter_map(HolderProgress::outside).fold(0, u64::saturating_add);
     let gaps = [
         (is_unreached, "invalid.recall-unreached"),

@@ -110,8 +110,8 @@ impl OrderedRecall {
         }
     }
 
-    /// Returns the response from a member's own node, unless the ledger shows more packs on its shelves. It is outdated
-    /// if it came before `since_ms`.
+    /// Returns the response from a member's own node. It is outdated if it came before `since_ms`, or if the ledger shows
+    /// more packs on the member's shelves. Those are added.
     pub(super) fn received(
         &self,
         rows: &impl Readable,
@@ -119,14 +119,21 @@ impl OrderedRecall {
         on_ledger: RecallCounts,
         since_ms: u64,
     ) -> Result<Option<HolderProgress>> {
-        let on_shelf = |packs: RecallCounts| packs.on_hand.saturating_add(packs.in_transit);
-        let found =
-            RECEIVED.get(rows, &(self.position, member))?.filter(|it| on_shelf(it.holder.packs) >= on_shelf(on_ledger));
-        Ok(found.map(|it| HolderProgress {
-            reported_ms: Some(it.time_ms),
-            is_outdated: it.time_ms < since_ms,
-            ..it.holder
-        }))
+        let Some(Received { mut holder, time_ms, .. }) = RECEIVED.get(rows, &(self.position, member))? else {
+            return Ok(None);
+        };
+        let more = on_ledger.uncollected().saturating_sub(holder.packs.uncollected());
+        if more > 0 {
+            let released = holder.packs.quarantined.saturating_sub(on_ledger.quarantined);
+            let RecallCounts { on_hand, in_transit, quarantined, .. } = on_ledger;
+            holder.packs = RecallCounts { on_hand, in_transit, quarantined, ..holder.packs };
+            holder.completed_ms = None;
+            if let Some(collection) = &mut holder.collection {
+                collection.uncollected = collection.uncollected.saturating_add(more);
+                collection.collected = collection.collected.saturating_sub(released);
+            }
+        }
+        Ok(Some(HolderProgress { reported_ms: Some(time_ms), is_outdated: more > 0 || time_ms < since_ms, ..holder }))
     }
 }
 

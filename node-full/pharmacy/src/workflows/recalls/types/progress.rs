@@ -130,6 +130,13 @@ pub struct PatientProgress {
     pub unidentified: Option<u64>,
 }
 
+impl RecallCounts {
+    /// Counts the packs that are on a shelf or on their way.
+    pub(crate) const fn uncollected(&self) -> u64 {
+        self.on_hand.saturating_add(self.in_transit)
+    }
+}
+
 impl HolderProgress {
     /// Counts its packs outside the network, with and without serials, if there are any.
     pub fn outside(&self) -> Option<u64> {
