@@ -98,6 +98,31 @@ fn packs_that_go_back_to_a_stopped_holder_add_to_its_last_figures() {
 }
 
 #[test]
+fn a_counted_return_is_on_its_way_although_the_seller_has_not_heard_of_it() {
+    let mut net = start();
+    let [regulator, seller, buyer] = [0, 1, 2].map(|at| net.nodes[at].clone());
+    let batch = format!("--product {} --lot L1", seller.product());
+    seller.json(&format!("stock receive {batch} --quantity 4"));
+    buyer.json(&format!("order create --with 2 --number PO-1 --line {}=4", seller.product()));
+    seller.wait_for_output("order search", "PO-1");
+    seller.json(&format!("stock ship {batch} --quantity 4 --order PO-1"));
+    buyer.wait_for_output("order incoming", "L1");
+    buyer.json(&format!("stock receive {batch} --quantity 4 --order PO-1"));
+    seller.wait_for_output("order show PO-1 --json", r#""delivered""#);
+    regulator.json(&format!("recall add {batch} --as regulator --yes"));
+    wait_until("the seller has finished", || seller.call(&format!("recall complete {batch}")).status.success());
+    let progress = format!("recall progress {batch} --as regulator");
+    wait_until("all have answered", || !regulator.output(&progress).contains("not reported"));
+    net.send_command("stop 2");
+    buyer.json(&format!("stock return {batch} --quantity 4 --order PO-1"));
+    wait_until("the seller has the packs", || {
+        let holders = regulator.json(&progress)["holders"].take();
+        holders.as_array().unwrap().iter().any(|it| it["member"] == 2 && it["without_serials"]["in_transit"] == 4)
+    });
+    assert!(regulator.output(&format!("recall close {batch}")).contains("on their way: 4"));
+}
+
+#[test]
 fn a_delivery_that_missed_its_order_is_put_on_it_for_both_parties() {
     let net = start();
     let [seller, buyer] = [1, 2].map(|at| net.nodes[at].clone());

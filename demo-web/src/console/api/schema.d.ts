@@ -6470,6 +6470,8 @@ export interface components {
              * @description The time at which its figures came from another node, in Unix ms.
              */
             reported_ms?: number | null;
+            /** @description The counted packs that it has sent back and has not seen taken back, by the member that gets them. */
+            returning?: components["schemas"]["ReturningPacks"][];
             /** @description Its stock without serials. Null if it has not reported, because that stock is not on the ledger. */
             without_serials: components["schemas"]["RecallCounts"] | null;
         };
@@ -10592,6 +10594,19 @@ export interface components {
              * @description The number.
              */
             value: number;
+        };
+        /** @description Counted packs on their way back to a member. */
+        ReturningPacks: {
+            /**
+             * Format: uint64
+             * @description Their number.
+             */
+            packs: number;
+            /**
+             * Format: uint32
+             * @description The member that sold them.
+             */
+            seller: number;
         };
         /** @description An organisation's role on the ledger. */
         Role: "regulator" | "manufacturer" | "wholesaler" | "hospital" | "pharmacy";

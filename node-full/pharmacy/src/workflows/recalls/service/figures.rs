@@ -20,7 +20,7 @@ use crate::{
     },
     workflows::{
         dispensing::service::lost,
-        recalls::types::progress::{Collection, HolderProgress, PatientProgress, RecallCounts},
+        recalls::types::progress::{Collection, HolderProgress, PatientProgress, RecallCounts, ReturningPacks},
     },
 };
 use medproof_basics::error::Result;
@@ -74,6 +74,10 @@ impl Scope {
         };
         if holder.is_affected() {
             holder.collection = Some(collection::of_member(node, member, self, packs, counted)?);
+        }
+        if counted.is_some_and(|(counts, _)| counts.returned + packs.returned > 0) {
+            let returning = shipments::returning(node, member, &self.batches)?.into_iter();
+            holder.returning = returning.map(|(seller, packs)| ReturningPacks { seller, packs }).collect();
         }
         Ok(holder)
     }

@@ -80,9 +80,10 @@ fn read(
         if is_own {
             holder.lost_dispensings = lost::list(&index, member, product, lot.map(Lot::as_str))?;
         }
-        let is_unknown = holder.collection.is_none() || holder.is_outdated;
-        holders.extend((!sees_all || holder.is_affected() || is_unknown).then_some(holder));
+        holders.push(holder);
     }
+    add_returning(&mut holders);
+    holders.retain(|it| !sees_all || it.is_affected() || it.collection.is_none() || it.is_outdated);
     Ok(RecallProgress {
         product: names::product_text(&scope.target.0),
         lot: scope.target.1.map(|lot| lot.as_str().to_owned()),
@@ -91,6 +92,21 @@ fn read(
         is_ordered: recall.is_some(),
         closed_ms: recall.and_then(|it| it.closed_ms),
     })
+}
+
+/// Gives each seller the counted returns that its customers report, as far as it has not heard of them yet.
+fn add_returning(holders: &mut [HolderProgress]) {
+    let reported = Vec::from_iter(holders.iter().filter(|it| !it.is_outdated).flat_map(|it| it.returning.clone()));
+    for holder in holders {
+        let Some((counts, collection)) = holder.without_serials.as_mut().zip(holder.collection.as_mut()) else {
+            continue;
+        };
+        let packs = reported.iter().filter(|it| it.seller == holder.member).map(|it| it.packs);
+        let more = packs.fold(0, u64::saturating_add).saturating_sub(counts.in_transit);
+        counts.in_transit += more;
+        collection.uncollected = collection.uncollected.saturating_add(more);
+        holder.completed_ms = holder.completed_ms.filter(|_| more == 0);
+    }
 }
 
 /// Declares the work of the caller's member complete. None of its stock may be left on a shelf.

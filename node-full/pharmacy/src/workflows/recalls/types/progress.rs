@@ -57,6 +57,9 @@ pub struct HolderProgress {
     /// They are blocked, and in none of its figures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disputed_lots: Vec<String>,
+    /// The counted packs that it has sent back and has not seen taken back, by the member that gets them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub returning: Vec<ReturningPacks>,
     /// The time at which its figures came from another node, in Unix ms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported_ms: Option<u64>,
@@ -69,6 +72,16 @@ pub struct HolderProgress {
     /// The dispensings that `patients.unknown` counts. Only for the caller's own member.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_dispensings: Vec<LostDispensing>,
+}
+
+/// Counted packs on their way back to a member.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ReturningPacks {
+    /// The member that sold them.
+    pub seller: u32,
+    /// Their number.
+    pub packs: u64,
 }
 
 /// Numbers of packs, since the lot first arrived.

@@ -20,7 +20,7 @@ use medproof_core::{
 use medproof_ledger::node::Node;
 use medproof_platform::api::{names, names::product_text, problem::Problem};
 use medproof_platform::job::Job;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Lists the batches of the order with this number or ID.
 pub fn of_order(node: &Node, member: MemberId, name: &str) -> Result<ShippedBatches, Problem> {
@@ -110,6 +110,40 @@ pub(crate) fn between_parties(
         }
     }
     Ok(found.iter().map(|it| it.3).sum())
+}
+
+/// Counts the packs of some batches that a buyer has returned by count, and has not seen taken back, by their seller.
+pub(crate) fn returning(
+    node: &Node,
+    buyer: MemberId,
+    batches: &[(ProductCode, Vec<Lot>)],
+) -> Result<BTreeMap<u32, u64>, Problem> {
+    let orders = &Orders::read(node)?;
+    let index = &orders.index();
+    let mut wanted = Vec::new();
+    for (product, lots) in batches {
+        wanted.push((product_text(&product_key(index, buyer, product)?), lots));
+    }
+    let mut found = BTreeMap::new();
+    for head in open::newest(orders, buyer, None) {
+        let head = head?;
+        if head.buyer != buyer || head.seller.is_none() || !has_counted_goods(orders, &head)? {
+            continue;
+        }
+        let order = Order::load(orders, head)?;
+        let tally = Tally::of(orders, &order)?;
+        let shipped = describe(orders, &order, &tally, &sum_flows(orders, &tally)?)?.batches;
+        for it in shipped.into_iter().filter(|it| !it.has_serials && it.returning > 0) {
+            let code = product_key_text(index, buyer, &it.product)?;
+            if wanted
+                .iter()
+                .any(|(key, lots)| *key == code && lots.iter().any(|lot| is_same_lot(&it.lot, lot.as_str())))
+            {
+                *found.entry(it.seller).or_default() += it.returning;
+            }
+        }
+    }
+    Ok(found)
 }
 
 fn has_counted_goods(orders: &Orders, head: &OrderHead) -> Result<bool, Problem> {
