@@ -123,6 +123,32 @@ fn a_counted_return_is_on_its_way_although_the_seller_has_not_heard_of_it() {
 }
 
 #[test]
+fn a_return_that_the_seller_has_not_heard_of_hides_no_shipment() {
+    let mut net = start();
+    let [regulator, seller, buyer] = [0, 1, 2].map(|at| net.nodes[at].clone());
+    let batch = format!("--product {} --lot L1", seller.product());
+    seller.json(&format!("stock receive {batch} --quantity 9"));
+    buyer.json(&format!("order create --with 2 --number PO-1 --line {}=9", seller.product()));
+    seller.wait_for_output("order search", "PO-1");
+    seller.json(&format!("stock ship {batch} --quantity 9 --order PO-1"));
+    buyer.wait_for_output("order incoming", "L1");
+    buyer.json(&format!("stock receive {batch} --quantity 4 --order PO-1"));
+    wait_until("the seller has the receipt", || seller.json("order show PO-1")["lines"][0]["received"] == 4);
+    regulator.json(&format!("recall add {batch} --as regulator --yes"));
+    net.send_command("stop 2");
+    buyer.json(&format!("stock return {batch} --quantity 4 --order PO-1"));
+    wait_until("the buyer has sent its figures", || {
+        text(&buyer, "/v1/stock/shipments?order=PO-1").contains(r#""is_unsent":false"#)
+    });
+    for command in ["stop 3", "start 2"] {
+        net.send_command(command);
+    }
+    seller.wait_for_output("order show PO-1", "newer figures");
+    seller.json(&format!("stock customer-return {batch} --quantity 4 --order PO-1 --confirmed"));
+    assert!(seller.output(&format!("recall complete {batch}")).contains("on their way: 5"));
+}
+
+#[test]
 fn a_delivery_that_missed_its_order_is_put_on_it_for_both_parties() {
     let net = start();
     let [seller, buyer] = [1, 2].map(|at| net.nodes[at].clone());

@@ -154,8 +154,9 @@ pub async fn close(
     if recall.closed_ms.is_none() {
         if !request.confirmed {
             // A holder may have found stock or a patient since its declaration was fetched.
-            let silent = recall.fetch_all(node).await?;
-            let holders = block_in_place(|| progress(node, records, call.caller, product, lot.as_ref()))?.holders;
+            let (asked_ms, silent) = recall.fetch_all(node).await?;
+            let holders =
+                block_in_place(|| read(node, records, call.caller, (product, lot.as_ref()), asked_ms))?.holders;
             require_no_gaps(&holders, (holders.iter().filter(|it| it.completed_ms.is_none()).count(), silent))?;
         }
         call.submit(submitter, Act::RecallClose(RecallClose { product: product.clone(), lot: lot.clone() })).await?;

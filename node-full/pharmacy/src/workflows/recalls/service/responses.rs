@@ -75,10 +75,11 @@ impl OrderedRecall {
         Ok(since_ms)
     }
 
-    /// Has every other node's response fetched now. Returns the number of members that have not answered in time.
-    pub(super) async fn fetch_all(&self, node: &Node) -> Result<usize> {
+    /// Has every other node's response fetched now. Returns the time of asking, and the number of members that have not
+    /// answered in time.
+    pub(super) async fn fetch_all(&self, node: &Node) -> Result<(u64, usize)> {
         let asked_ms = self.ask(node)?;
-        self.wait(node, FETCH_TIMEOUT, |last| last.is_none_or(|it| it.time_ms < asked_ms)).await
+        Ok((asked_ms, self.wait(node, FETCH_TIMEOUT, |last| last.is_none_or(|it| it.time_ms < asked_ms)).await?))
     }
 
     fn ask(&self, node: &Node) -> Result<u64> {

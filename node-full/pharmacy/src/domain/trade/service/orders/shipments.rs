@@ -2,7 +2,7 @@
 
 use super::{
     Order, OrderRole, disputes, find,
-    flows::{Flows, FlowsByBatch, sum_flows},
+    flows::{FlowsByBatch, sum_flows},
     index::{OrderHead, Orders},
     open, product_key, product_key_text,
     statement::{FLOWS, SALES, Statement, StatementDelivery},
@@ -104,7 +104,14 @@ pub(crate) fn between_parties(
                     .iter()
                     .any(|one| !one.is_return && (&one.product, &one.shipped_lot) == (&it.product, &it.lot));
                 let own = flows.get(&(names::product(&it.product)?, it.lot.to_ascii_uppercase(), false));
-                let lacking = own.filter(|_| is_disputed).map_or(it.in_transit, Flows::lacking);
+                let lacking = match own {
+                    // Packs that seem refused at the door may be a return that the seller has not heard of.
+                    Some(own) if tally.buyer.is_outdated || own.unannounced() > 0 => {
+                        own.shipped.saturating_sub(own.received)
+                    }
+                    Some(own) if is_disputed => own.lacking(),
+                    _ => it.in_transit,
+                };
                 found.insert((id, it.product, it.lot, lacking + it.returning));
             }
         }
