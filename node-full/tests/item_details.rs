@@ -36,7 +36,7 @@ async fn actions_follow_the_state_and_the_member() {
     let (first, one) = (scan("S0"), scans(&["S0"]));
     assert_eq!(
         actions(&chain, HOSPITAL, &first).await,
-        "dispense dispense-partly ward-issue quarantine lock ship ship-outside return return-outside sample \
+        "dispense dispense-partly ward-issue quarantine lock ship ship-outside return sample \
          write-off-partly stolen destroy"
     );
     assert_eq!(actions(&chain, OTHER_HOSPITAL, &first).await, "");
