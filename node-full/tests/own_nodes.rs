@@ -135,8 +135,21 @@ fn a_return_that_the_seller_has_not_heard_of_hides_no_shipment() {
     buyer.json(&format!("stock receive {batch} --quantity 4 --order PO-1"));
     wait_until("the seller has the receipt", || seller.json("order show PO-1")["lines"][0]["received"] == 4);
     regulator.json(&format!("recall add {batch} --as regulator --yes"));
+    // Waits until the regulator counts these packs as on their way, and knows whether the seller's figures are old.
+    let expect_in_transit = |packs: u64, is_outdated: bool| {
+        wait_until(&format!("{packs} packs are on their way"), || {
+            let holders = regulator.json(&format!("recall progress {batch} --as regulator"))["holders"].take();
+            holders.as_array().unwrap().iter().any(|it| {
+                it["member"] == 2
+                    && it["without_serials"]["in_transit"] == packs
+                    && it["is_outdated"].is_null() != is_outdated
+            })
+        });
+    };
+    expect_in_transit(5, false);
     net.send_command("stop 2");
     buyer.json(&format!("stock return {batch} --quantity 4 --order PO-1"));
+    expect_in_transit(9, true);
     wait_until("the buyer has sent its figures", || {
         text(&buyer, "/v1/stock/shipments?order=PO-1").contains(r#""is_unsent":false"#)
     });
@@ -144,8 +157,11 @@ fn a_return_that_the_seller_has_not_heard_of_hides_no_shipment() {
         net.send_command(command);
     }
     seller.wait_for_output("order show PO-1", "newer figures");
+    expect_in_transit(9, false);
+    assert!(regulator.output(&format!("recall close {batch}")).contains("on their way: 9"));
     seller.json(&format!("stock customer-return {batch} --quantity 4 --order PO-1 --confirmed"));
     assert!(seller.output(&format!("recall complete {batch}")).contains("on their way: 5"));
+    expect_in_transit(5, false);
 }
 
 #[test]

@@ -75,7 +75,7 @@ pub(crate) struct CreditNoteArgs {
 pub(crate) struct AssignArgs {
     /// The order's number or ID.
     order: String,
-    /// The code of a pack or case. It stands for all of the supplier's packs that were received with it.
+    /// The code of a pack or case. The node also counts the supplier's other packs that were received with it.
     #[arg(required = true, value_name = "CODE")]
     codes: Vec<String>,
     /// Count only these packs and cases.

@@ -49,8 +49,9 @@ fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
         for (key, time) in [(reported, holder.reported_ms), ("note.recall-completed", completed_ms)] {
             notes.extend(time.map(|time| output.phrase(key, &[("name", &name), ("time", &local_time_ms(time))])));
         }
+        let in_transit = holder.packs.in_transit.saturating_add(holder.without_serials.map_or(0, |it| it.in_transit));
         notes.extend(holder.collection.map(|Collection { uncollected, collected, missing, .. }| {
-            let key = if uncollected > 0 { "note.recall-uncollected" } else { "note.recall-collection" };
+            let key = if uncollected > in_transit { "note.recall-uncollected" } else { "note.recall-collection" };
             output.phrase(key, &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)])
         }));
         let disputed = Some(holder.disputed_lots.join(", ")).filter(|lots| !lots.is_empty());

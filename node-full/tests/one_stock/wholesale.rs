@@ -634,6 +634,18 @@ async fn a_despatch_advice_silences_the_warnings_only_if_it_follows_the_order() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_return_warns_if_the_receipt_has_missed_its_order() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    let unordered = |packs| with(goods("A1", packs), "order", Value::Null);
+    seller.post(SHIP, goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", with(unordered(10), "confirmed", true)).await;
+    let to_other = buyer.send("/v1/stock/return", &with(unordered(1), "supplier", "Another company")).await;
+    assert!(to_other.status.is_success() && warnings(&to_other).is_empty());
+    assert_eq!(warnings(&buyer.send("/v1/stock/return", &unordered(4)).await), "returned-without-order");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_return_that_misses_its_order_warns_the_buyer_and_is_a_task_once_taken_back() {
     let node = region().await;
     let [seller, buyer] = order_counted(&node).await;

@@ -223,8 +223,8 @@ export const MESSAGES = defineMessages({
     "刚才退货的药品购自另一成员单位，仍计入原订单，本系统无法为其开具红字发票。请另行结算退款，或取消退货后退给原供货单位。",
   ],
   returnedWithoutOrder: [
-    "The goods that you have just returned came from a member, which does not learn of a return without an order. If it gets them back, reverse the entry and choose that member as the supplier. If they came without one, write them off instead.",
-    "刚才退货的药品来自成员单位，但未关联订单，对方不会收到退货信息。如退给该单位，请冲红后选择该成员单位重新退货；无订单到货的请改为报损。",
+    "The goods that you have just returned came from a member, which does not learn of a return without an order. If it gets them back, reverse the entry and choose that member as the supplier. If their receipt lacks the order, correct it first. If they were never ordered, write them off instead.",
+    "刚才退货的药品来自成员单位，但未关联订单，对方不会收到退货信息。如退给该单位，请冲红后选择该成员单位重新退货；入库单漏选订单的请先更正，未下过订单的请改为报损。",
   ],
   movedUnidentified: [
     "The goods that you just booked may be a recalled medicine under another name. Check the stock tasks before you hand them over.",

@@ -64,7 +64,7 @@ pub struct CancelOrderRequest {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct OrderAssignment {
-    /// The codes of packs or cases. Each stands for all of the supplier's packs that were received with it.
+    /// The codes of packs or cases. The node also counts the supplier's other packs that were received with them.
     pub codes: Vec<String>,
     /// Counts only these packs and cases.
     #[serde(default)]

@@ -16,14 +16,14 @@ use crate::{
             mixed,
         },
         stock::counted::service::totals::PackTotals,
-        trade::service::orders::shipments,
+        trade::service::orders::transit::{self, Transit},
     },
     workflows::{
         dispensing::service::lost,
-        recalls::types::progress::{Collection, HolderProgress, PatientProgress, RecallCounts, ReturningPacks},
+        recalls::types::progress::{Collection, CountedReturns, HolderProgress, PatientProgress, RecallCounts},
     },
 };
-use medproof_basics::error::Result;
+use medproof_basics::{error::Result, keyring::to_hex};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     leaf::State,
@@ -58,7 +58,10 @@ impl Scope {
         (member, mut packs): (MemberId, RecallCounts),
         with_counted: bool,
     ) -> std::result::Result<HolderProgress, Problem> {
-        let counted = with_counted.then(|| count_without_serials(node, member, self, &mut packs)).transpose()?;
+        let orders = if with_counted { transit::of_batches(node, member, &self.batches)? } else { Vec::new() };
+        let in_transit = orders.iter().filter(|it| it.seller == member).map(|it| it.outbound + it.returning).sum();
+        let counted =
+            with_counted.then(|| count_without_serials(node, (member, self), &mut packs, in_transit)).transpose()?;
         if packs.returned > 0 {
             packs.split_returns(surplus::recorded(node, member, self)?);
         }
@@ -70,14 +73,11 @@ impl Scope {
             patients: has_patients.then(|| count_patients(node, records, member, &self.target)).transpose()?,
             collection: Some(Collection::default()),
             disputed_lots: if with_counted { self.disputed_lots(node, member)? } else { Vec::new() },
+            returns: Vec::from_iter(orders.iter().filter_map(|it| CountedReturns::of(it, member))),
             ..HolderProgress::default()
         };
         if holder.is_affected() {
             holder.collection = Some(collection::of_member(node, member, self, packs, counted)?);
-        }
-        if counted.is_some_and(|(counts, _)| counts.returned + packs.returned > 0) {
-            let returning = shipments::returning(node, member, &self.batches)?.into_iter();
-            holder.returning = returning.map(|(seller, packs)| ReturningPacks { seller, packs }).collect();
         }
         Ok(holder)
     }
@@ -121,6 +121,15 @@ fn count_packs(
         Ok(())
     })?;
     Ok(())
+}
+
+impl CountedReturns {
+    /// Describes an order's returns, unless there are none, or `member` is the buyer and has seen them all taken back.
+    fn of(transit: &Transit, member: MemberId) -> Option<Self> {
+        let Transit { order, seller, returning, returned, .. } = *transit;
+        let is_needed = if seller == member { returned > 0 } else { returning > 0 };
+        is_needed.then(|| Self { order: to_hex(&order.0), seller: seller.0, in_transit: returning, total: returned })
+    }
 }
 
 impl RecallCounts {
@@ -172,9 +181,9 @@ fn count_patients(
 /// that are in stock in two parts.
 fn count_without_serials(
     node: &Node,
-    member: MemberId,
-    scope: &Scope,
+    (member, scope): (MemberId, &Scope),
     packs: &mut RecallCounts,
+    in_transit: u64,
 ) -> std::result::Result<(RecallCounts, u64), Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
@@ -190,7 +199,7 @@ fn count_without_serials(
     let mut counts = RecallCounts {
         on_hand,
         quarantined: in_stock - on_hand,
-        in_transit: shipments::between_parties(node, member, &scope.batches)?,
+        in_transit,
         returned,
         destroyed,
         dispensed,

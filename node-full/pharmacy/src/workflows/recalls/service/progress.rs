@@ -7,7 +7,7 @@ use super::{
 };
 use crate::workflows::{
     dispensing::service::lost,
-    recalls::types::progress::{HolderProgress, RecallEnding, RecallProgress},
+    recalls::types::progress::{CountedReturns, HolderProgress, RecallEnding, RecallProgress},
 };
 use medproof_basics::caller::Caller;
 use medproof_core::identity::{Lot, ProductCode};
@@ -18,7 +18,7 @@ use medproof_platform::{
 };
 use medproof_records::PatientRecordStore;
 use medproof_rules::body::{Act, RecallClose};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::block_in_place;
 
 /// Like [`progress`], after fetching the figures of the holders on other nodes again.
@@ -82,7 +82,7 @@ fn read(
         }
         holders.push(holder);
     }
-    add_returning(&mut holders);
+    add_unheard_returns(&mut holders);
     holders.retain(|it| !sees_all || it.is_affected() || it.collection.is_none() || it.is_outdated);
     Ok(RecallProgress {
         product: names::product_text(&scope.target.0),
@@ -95,15 +95,18 @@ fn read(
 }
 
 /// Gives each seller the counted returns that its customers report, as far as it has not heard of them yet.
-fn add_returning(holders: &mut [HolderProgress]) {
-    let reported = Vec::from_iter(holders.iter().filter(|it| !it.is_outdated).flat_map(|it| it.returning.clone()));
+fn add_unheard_returns(holders: &mut [HolderProgress]) {
+    let sent = holders.iter().flat_map(|holder| holder.returns.iter().filter(|it| it.seller != holder.member));
+    let sent = Vec::from_iter(sent.cloned());
     for holder in holders {
         let Some((counts, collection)) = holder.without_serials.as_mut().zip(holder.collection.as_mut()) else {
             continue;
         };
-        let packs = reported.iter().filter(|it| it.seller == holder.member).map(|it| it.packs);
-        let more = packs.fold(0, u64::saturating_add).saturating_sub(counts.in_transit);
-        counts.in_transit += more;
+        let known = BTreeMap::from_iter(holder.returns.iter().map(|it| (&it.order, it.total)));
+        let unheard = |it: &CountedReturns| it.total.saturating_sub(known.get(&it.order).copied().unwrap_or(0));
+        let packs = sent.iter().filter(|it| it.seller == holder.member).map(|it| unheard(it).min(it.in_transit));
+        let more = packs.fold(0, u64::saturating_add);
+        counts.in_transit = counts.in_transit.saturating_add(more);
         collection.uncollected = collection.uncollected.saturating_add(more);
         holder.completed_ms = holder.completed_ms.filter(|_| more == 0);
     }

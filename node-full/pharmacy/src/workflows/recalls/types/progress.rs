@@ -57,9 +57,9 @@ pub struct HolderProgress {
     /// They are blocked, and in none of its figures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disputed_lots: Vec<String>,
-    /// The counted packs that it has sent back and has not seen taken back, by the member that gets them.
+    /// The counted returns that it knows of: those to it, and its own until they have been taken back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub returning: Vec<ReturningPacks>,
+    pub returns: Vec<CountedReturns>,
     /// The time at which its figures came from another node, in Unix ms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported_ms: Option<u64>,
@@ -74,14 +74,18 @@ pub struct HolderProgress {
     pub lost_dispensings: Vec<LostDispensing>,
 }
 
-/// Counted packs on their way back to a member.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+/// The packs that have gone back by count under one order, as far as one party knows.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
-pub struct ReturningPacks {
+pub struct CountedReturns {
+    /// The order's ID.
+    pub order: String,
     /// The member that sold them.
     pub seller: u32,
-    /// Their number.
-    pub packs: u64,
+    /// Those that the seller has not taken back.
+    pub in_transit: u64,
+    /// All of them. The difference between the parties' totals is what the seller has not heard of.
+    pub total: u64,
 }
 
 /// Numbers of packs, since the lot first arrived.

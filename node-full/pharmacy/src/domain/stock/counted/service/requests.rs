@@ -116,7 +116,9 @@ pub fn return_with_warning(
 ) -> Result<(Vec<JournalEntry>, Option<Warning>), Problem> {
     let mut from_members = BTreeSet::new();
     for line in resolve_leaving(node, origin, request.location.as_deref(), &request.lines)? {
-        if request.order.is_none() && return_orders::is_from_member(node, origin.member, &line)? {
+        if request.order.is_none()
+            && return_orders::is_from_member(node, origin.member, &line, request.supplier.as_deref())?
+        {
             from_members.insert((names::product_text(&line.product), line.lot.as_str().to_owned()));
         }
     }

@@ -14,9 +14,9 @@ use crate::domain::{
         late::LateEntry,
         notes::{CORRECTED_ORDERS, CORRECTED_SUPPLIERS, RECEIPT_OF_ENTRY},
     },
-    trade::service::orders::{is_same_name, receipts::Purchase},
+    trade::service::orders::{is_same_name, receipts::Purchase, transit},
 };
-use medproof_basics::db::Readable;
+use medproof_basics::{db::Readable, keyring::to_hex};
 use medproof_core::{
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
@@ -81,12 +81,38 @@ fn sources(node: &Node, member: MemberId, line: &BookedLine) -> Result<(Vec<Opti
     Ok((numbers, is_from_patients))
 }
 
-/// Returns true if a line's units have certainly come from a member.
-pub(super) fn is_from_member(node: &Node, member: MemberId, line: &BookedLine) -> Result<bool, Problem> {
+/// Returns true if a line's units, which go to `recipient`, have come from a member.
+pub(super) fn is_from_member(
+    node: &Node,
+    member: MemberId,
+    line: &BookedLine,
+    recipient: Option<&str>,
+) -> Result<bool, Problem> {
     let (numbers, _) = sources(node, member, line)?;
+    if numbers.contains(&None) && has_missed_order(node, member, line, recipient)? {
+        return Ok(true);
+    }
     let has_seller = |number: &String| Purchase::find(node, member, number).is_ok_and(|it| it.seller().is_some());
     Ok((!numbers.is_empty() && numbers.iter().all(|it| it.as_ref().is_some_and(has_seller)))
         || origin(node, member, line)?.map_or(Ok(false), |pack| came_on_ledger(node, member, &pack))?)
+}
+
+/// Returns true if the `recipient` of a return is a member whose shipment of that batch has no receipt on its order.
+fn has_missed_order(
+    node: &Node,
+    member: MemberId,
+    line: &BookedLine,
+    recipient: Option<&str>,
+) -> Result<bool, Problem> {
+    for it in transit::of_batches(node, member, &[(line.product.clone(), vec![line.lot.clone()])])? {
+        if it.seller != member
+            && it.outbound > 0
+            && Purchase::find(node, member, &to_hex(&it.order.0))?.takes_counted_returns(recipient)?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Counts the packs among a batch's `returns` on no order, each with its recipient, that must be a member's goods: no

@@ -2,7 +2,6 @@
 //! statement.
 
 use super::{
-    agreed_price,
     compare::{Allowance, Direction},
     document::checked_text,
     invoices,
@@ -13,20 +12,12 @@ use super::{
     tally::Tally,
     unordered, view,
 };
-use crate::domain::{money::Money, trade::types::orders::OrderLine};
+use crate::domain::trade::types::orders::OrderLine;
 use medproof_basics::db::{Readable, Transaction};
-use medproof_core::{
-    hash::Digest,
-    identity::{Lot, PackId, ProductCode},
-    log::LeafIndex,
-};
-use medproof_ledger::items::affected_by;
-use medproof_platform::{
-    api::{invalid, names::product_text, problem::Problem},
-    history,
-};
-use medproof_rules::body::{Act, TradeId};
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, btree_map::Entry};
+use medproof_core::{hash::Digest, identity::PackId, log::LeafIndex};
+use medproof_platform::api::{invalid, names::product_text, problem::Problem};
+use medproof_rules::body::TradeId;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 impl Purchase {
     /// Puts those `packs` on the order that came from its supplier and have none. Returns the number that are assigned to
@@ -72,51 +63,9 @@ impl Purchase {
         Ok(assigned.len())
     }
 
-    /// Returns the average ordered price of each batch in the buyer's `receipts`, if all its packs have one.
-    pub(crate) fn batch_costs(
-        &self,
-        rows: &impl Readable,
-        receipts: &BTreeSet<LeafIndex>,
-        currency: &str,
-    ) -> Result<BTreeMap<(ProductCode, Lot), Money>, Problem> {
-        let index = &self.orders.index();
-        let mut reader = MovementReader::new(index);
-        let mut known = BTreeMap::new();
-        let mut prices = BTreeMap::<_, Vec<_>>::new();
-        for at in receipts.iter().copied() {
-            let assigned = assignments(rows, at)?;
-            for item in affected_by(&reader.event(at)?.body.act) {
-                let shipment = history::last_journey(index, &item.path(&index.paths()), at)?;
-                let shipment = shipment.map(|(at, _)| reader.event(at)).transpose()?;
-                let shipped_on =
-                    shipment.and_then(|it| if let Act::Ship(ship) = &it.body.act { ship.trade } else { None });
-                for pack in reader.packs_at(item, at)? {
-                    let Some(leaf) = index.lot_of(&pack)? else { continue };
-                    let step = assigned.get(&pack).copied().or(shipped_on);
-                    let price = match known.entry((step, pack.product.clone())) {
-                        Entry::Occupied(price) => *price.get(),
-                        Entry::Vacant(new) => *new.insert(self.price_under(step, &pack.product, currency)?),
-                    };
-                    prices.entry((pack.product, leaf.lot)).or_default().push(price);
-                }
-            }
-        }
-        let average = |prices: Vec<_>| Money::average(&prices.into_iter().collect::<Option<Vec<_>>>()?, currency);
-        Ok(prices.into_iter().filter_map(|(batch, prices)| Some((batch, average(prices)?))).collect())
-    }
-
     /// Builds a refusal whose text names the order.
     pub(crate) fn refusal(&self, cause: &'static str) -> Problem {
         invalid::parameter("order").because(cause).with("number", self.order.label())
-    }
-
-    fn price_under(
-        &self,
-        step: Option<TradeId>,
-        product: &ProductCode,
-        currency: &str,
-    ) -> Result<Option<Money>, Problem> {
-        step.map_or(Ok(None), |step| agreed_price(&self.orders, (self.order.head.buyer, step), product, currency))
     }
 
     fn assignment(&self, packs: &ReceivedPacks) -> Booking {
@@ -159,7 +108,7 @@ impl Purchase {
 }
 
 /// Returns the order of each assigned pack of the receipt `at`.
-fn assignments(rows: &impl Readable, at: LeafIndex) -> Result<HashMap<PackId, TradeId>, Problem> {
+pub(super) fn assignments(rows: &impl Readable, at: LeafIndex) -> Result<HashMap<PackId, TradeId>, Problem> {
     let mut found = HashMap::new();
     for key in ASSIGNED.under(rows, &at).keys() {
         let (_, order) = key?;

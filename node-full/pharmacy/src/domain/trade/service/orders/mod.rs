@@ -4,6 +4,7 @@
 //! exists only in this node's rows. No status is stored: it is derived from shipments, receipts and returns.
 
 mod assignment;
+mod batch_costs;
 mod compare;
 pub mod credit_notes;
 mod credited_returns;
@@ -28,6 +29,7 @@ pub mod statement;
 mod store;
 pub mod summary;
 mod tally;
+pub(crate) mod transit;
 pub(crate) mod unordered;
 mod unreturned;
 pub mod view;

@@ -4,8 +4,8 @@ use super::{
     Order, OrderRole, disputes, find,
     flows::{FlowsByBatch, sum_flows},
     index::{OrderHead, Orders},
-    open, product_key, product_key_text,
-    statement::{FLOWS, SALES, Statement, StatementDelivery},
+    open, product_key,
+    statement::{FLOWS, StatementDelivery},
     tally::Tally,
     view,
 };
@@ -13,14 +13,10 @@ use crate::domain::trade::{
     service::parties,
     types::orders::{ShippedBatch, ShippedBatches},
 };
-use medproof_core::{
-    coverage::is_same_lot,
-    identity::{Lot, MemberId, ProductCode},
-};
+use medproof_core::{coverage::is_same_lot, identity::MemberId};
 use medproof_ledger::node::Node;
-use medproof_platform::api::{names, names::product_text, problem::Problem};
+use medproof_platform::api::{names::product_text, problem::Problem};
 use medproof_platform::job::Job;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Lists the batches of the order with this number or ID.
 pub fn of_order(node: &Node, member: MemberId, name: &str) -> Result<ShippedBatches, Problem> {
@@ -66,98 +62,16 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
     Ok(all)
 }
 
-/// Counts the packs of some batches that a member has sold or gets back by count, and that are in nobody's stock under that number.
-pub(crate) fn between_parties(
-    node: &Node,
-    seller: MemberId,
-    batches: &[(ProductCode, Vec<Lot>)],
-) -> Result<u64, Problem> {
-    let orders = &Orders::read(node)?;
-    let lots = || batches.iter().flat_map(|(product, lots)| lots.iter().map(move |lot| (product, lot)));
-    let mut sales = BTreeSet::new();
-    for (product, lot) in lots() {
-        for key in SALES.under(&node.view(), &(seller, product.clone(), lot.clone())).keys() {
-            sales.insert((product, lot, key?.3));
-        }
-    }
-    // Packs that were sold with serials come back by count if patients have returned them.
-    for head in open::newest(orders, seller, None) {
-        let head = head?;
-        if head.seller == Some(seller) && has_counted_goods(orders, &head)? {
-            let order = Order::load(orders, head)?;
-            let returns = Statement::of(orders, &orders.rows, &order, order.head.buyer)?.batches;
-            let is_returned = |lot: &Lot| returns.iter().any(|it| it.sent > 0 && is_same_lot(&it.lot, lot.as_str()));
-            sales.extend(lots().filter(|it| is_returned(it.1)).map(|(product, lot)| (product, lot, order.head.id)));
-        }
-    }
-    let mut found = BTreeSet::new();
-    for (product, lot, id) in sales {
-        let order = Order::with_id(orders, id)?;
-        let code = product_key(&orders.index(), order.head.buyer, &order.as_ordered(&orders.index(), product)?)?;
-        let tally = Tally::of(orders, &order)?;
-        let flows = sum_flows(orders, &tally)?;
-        let ShippedBatches { batches, disputes, .. } = describe(orders, &order, &tally, &flows)?;
-        for it in batches {
-            let is_its = product_key_text(&orders.index(), order.head.buyer, &it.product)? == product_text(&code);
-            if is_its && !it.has_serials && is_same_lot(&it.lot, lot.as_str()) {
-                let is_disputed = disputes
-                    .iter()
-                    .any(|one| !one.is_return && (&one.product, &one.shipped_lot) == (&it.product, &it.lot));
-                let own = flows.get(&(names::product(&it.product)?, it.lot.to_ascii_uppercase(), false));
-                let lacking = match own {
-                    // Packs that seem refused at the door may be a return that the seller has not heard of.
-                    Some(own) if tally.buyer.is_outdated || own.unannounced() > 0 => {
-                        own.shipped.saturating_sub(own.received)
-                    }
-                    Some(own) if is_disputed => own.lacking(),
-                    _ => it.in_transit,
-                };
-                found.insert((id, it.product, it.lot, lacking + it.returning));
-            }
-        }
-    }
-    Ok(found.iter().map(|it| it.3).sum())
-}
-
-/// Counts the packs of some batches that a buyer has returned by count, and has not seen taken back, by their seller.
-pub(crate) fn returning(
-    node: &Node,
-    buyer: MemberId,
-    batches: &[(ProductCode, Vec<Lot>)],
-) -> Result<BTreeMap<u32, u64>, Problem> {
-    let orders = &Orders::read(node)?;
-    let index = &orders.index();
-    let mut wanted = Vec::new();
-    for (product, lots) in batches {
-        wanted.push((product_text(&product_key(index, buyer, product)?), lots));
-    }
-    let mut found = BTreeMap::new();
-    for head in open::newest(orders, buyer, None) {
-        let head = head?;
-        if head.buyer != buyer || head.seller.is_none() || !has_counted_goods(orders, &head)? {
-            continue;
-        }
-        let order = Order::load(orders, head)?;
-        let tally = Tally::of(orders, &order)?;
-        let shipped = describe(orders, &order, &tally, &sum_flows(orders, &tally)?)?.batches;
-        for it in shipped.into_iter().filter(|it| !it.has_serials && it.returning > 0) {
-            let code = product_key_text(index, buyer, &it.product)?;
-            if wanted
-                .iter()
-                .any(|(key, lots)| *key == code && lots.iter().any(|lot| is_same_lot(&it.lot, lot.as_str())))
-            {
-                *found.entry(it.seller).or_default() += it.returning;
-            }
-        }
-    }
-    Ok(found)
-}
-
-fn has_counted_goods(orders: &Orders, head: &OrderHead) -> Result<bool, Problem> {
+pub(super) fn has_counted_goods(orders: &Orders, head: &OrderHead) -> Result<bool, Problem> {
     Ok(head.steps.iter().copied().any(parties::is_statement) || FLOWS.under(&orders.rows, &head.id).first()?.is_some())
 }
 
-fn describe(orders: &Orders, order: &Order, tally: &Tally, flows: &FlowsByBatch) -> Result<ShippedBatches, Problem> {
+pub(super) fn describe(
+    orders: &Orders,
+    order: &Order,
+    tally: &Tally,
+    flows: &FlowsByBatch,
+) -> Result<ShippedBatches, Problem> {
     let Some(seller) = order.head.seller else { return Ok(ShippedBatches::default()) };
     let index = &orders.index();
     let progress = tally.progress(index, order.head.buyer, &|_| true)?;
