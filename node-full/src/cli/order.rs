@@ -242,6 +242,10 @@ fn batch_lines(context: &CommandContext, shipped: &ShippedBatches) -> Vec<String
         ]
     });
     let mut lines = table(&context.output, "columns.order-batches", rows);
+    lines.extend(shipped.unshipped.iter().map(|it| {
+        let name = labels.product(it.product.trim_start_matches("1:"));
+        context.output.phrase("order.unshipped", &[("name", &name), ("number", &it.number), ("count", &it.packs)])
+    }));
     lines.extend(shipped.is_unsent.then(|| context.output.phrase("order.unsent", &[])));
     lines.extend(shipped.is_outdated.then(|| context.output.phrase("order.outdated", &[])));
     lines

@@ -27,6 +27,7 @@ async fn both_parties_never_count_the_same_packs_in_silence() {
                 let mut request = goods("A1", 1 + rng.below(3) as u32);
                 if path == "/v1/goods-in" {
                     request["delivery_note"] = json!(format!("N{step}"));
+                    request["confirmed"] = json!(true);
                 }
                 let number = staff.send(path, &request).await.json()["entries"][0]["number"].clone();
                 entries.extend(number.is_u64().then_some((staff, number)));
@@ -40,6 +41,41 @@ async fn both_parties_never_count_the_same_packs_in_silence() {
         }
     }
     assert!(reversed > 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mistyped_receipt_is_a_task_and_is_never_billed() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    let mut refused = 0;
+    for _ in 0..4 {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let [mut shipped, mut received, mut billed] = [0; 3];
+        for step in 0..10 {
+            let packs = 1 + rng.below(4) as u32;
+            if step == 0 || rng.below(3) == 0 {
+                shipped += if seller.send(SHIP, &goods("A1", packs)).await.status.is_success() { packs } else { 0 };
+            } else {
+                let request = with(goods("A1", packs), "delivery_note", format!("N{step}"));
+                let is_accepted = buyer.send("/v1/goods-in", &request).await.status.is_success();
+                assert_eq!(is_accepted, received + packs <= shipped, "step {step}");
+                if is_accepted
+                    || buyer.send("/v1/goods-in", &with(request, "confirmed", true)).await.status.is_success()
+                {
+                    received += packs;
+                }
+            }
+            for _ in 0..2 {
+                let tasks = [seller.tasks().await, buyer.tasks().await];
+                assert_eq!(tasks.map(|it| it.contains(&json!("unshipped-receipt"))), [received > shipped; 2]);
+            }
+            let invoice = seller.send("/v1/orders/PO-1/invoices", &json!({ "number": format!("I{step}") })).await;
+            billed += invoice.json()["lines"][0]["quantity"].as_u64().unwrap_or(0) as u32;
+            refused += u32::from(invoice.text().contains("than you have shipped"));
+            assert!(if received > shipped { billed <= shipped } else { billed == shipped }, "step {step}");
+        }
+    }
+    assert!(refused > 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

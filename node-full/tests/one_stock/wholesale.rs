@@ -157,7 +157,7 @@ async fn counted_goods_are_sold_returned_and_corrected() {
     for wrong in [goods("A7", 8), with(goods("A1", 8), "order", Value::Null)] {
         assert_eq!(buyer.send("/v1/goods-in", &wrong).await.json()["is_confirmable"], true);
     }
-    buyer.post("/v1/goods-in", goods("A1", 10)).await;
+    buyer.post("/v1/goods-in", with(goods("A1", 10), "confirmed", true)).await;
     seller.post(SHIP, goods("A1", 2)).await;
     assert_eq!([seller.amounts().await, buyer.amounts().await], ["0 100 50 0 50 80", "0 80 0 0 80 0"]);
     seller.buy(&gtin(1), 1, "50").await;
@@ -500,7 +500,8 @@ async fn goods_that_the_other_party_has_booked_are_not_reversed() {
     let reversal = |booked: Value| json!({ "entry": booked["entries"][0]["number"], "reason": "Typo" });
     let comparison = async || seller.get("/v1/purchase-orders").await["orders"][0]["comparison"].take();
     let shipment = reversal(seller.post(SHIP, goods("A1", 8)).await);
-    buyer.post("/v1/goods-in", goods("A1", 9)).await;
+    assert!(buyer.send("/v1/goods-in", &goods("A1", 9)).await.text().contains("Still on their way: 8"));
+    buyer.post("/v1/goods-in", with(goods("A1", 9), "confirmed", true)).await;
     assert_eq!(comparison().await, "differs");
     seller.post(SHIP, goods("A1", 1)).await;
     assert!(seller.send("/v1/stock/reverse", &shipment).await.text().contains("buyer has received"));

@@ -133,6 +133,18 @@ test("a return without its order warns, and is a task once the seller has taken 
   await checkScreen(tasks, "counted-twice");
 });
 
+test("an invoice starts from the shipment if the buyer has received more", async (t) => {
+  const line = { ...(await deliver("PO-MORE", "0690123400047", "A1")), quantity: 3 };
+  const more = { order: "PO-MORE", confirmed: true, override_reason: "Typo", lines: [line] };
+  await asked(node, "/v1/goods-in", more, buyer);
+  const page = await openConsole(t, browser, node, seller, { path: "/orders/PO-MORE" });
+  await shows(page, "the seller has not shipped: 3");
+  await click(page, "Enter invoice");
+  await shows(page, "Shipped: 10 · Already billed: 0");
+  assert.equal(await page.getByRole("dialog").getByRole("spinbutton").inputValue(), "10");
+  await checkScreen(page, "unshipped-receipt");
+});
+
 test("a pharmacist converts scanned boxes to their corrected pack size", async (t) => {
   const product = checked("0690123400043");
   const medicine = { name_en: "Sizol", pack_size: "10 tablets" };

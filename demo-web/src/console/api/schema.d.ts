@@ -5715,6 +5715,26 @@ export interface components {
              */
             quantity?: number;
         };
+        /** @description The packs that have gone back by count under one order, as far as one party knows. */
+        CountedReturns: {
+            /**
+             * Format: uint64
+             * @description Those that the seller has not taken back.
+             */
+            in_transit: number;
+            /** @description The order's ID. */
+            order: string;
+            /**
+             * Format: uint32
+             * @description The member that sold them.
+             */
+            seller: number;
+            /**
+             * Format: uint64
+             * @description All of them. The difference between the parties' totals is what the seller has not heard of.
+             */
+            total: number;
+        };
         /** @description A new API key with its secret. */
         CreatedApiKey: {
             /** @description The time and author of the key's creation. */
@@ -6470,8 +6490,8 @@ export interface components {
              * @description The time at which its figures came from another node, in Unix ms.
              */
             reported_ms?: number | null;
-            /** @description The counted packs that it has sent back and has not seen taken back, by the member that gets them. */
-            returning?: components["schemas"]["ReturningPacks"][];
+            /** @description The counted returns that it knows of: those to it, and its own until they have been taken back. */
+            returns?: components["schemas"]["CountedReturns"][];
             /** @description Its stock without serials. Null if it has not reported, because that stock is not on the ledger. */
             without_serials: components["schemas"]["RecallCounts"] | null;
         };
@@ -9208,7 +9228,7 @@ export interface components {
         };
         /** @description A request to count a delivery for an order that neither its shipment nor its receipt names. */
         OrderAssignment: {
-            /** @description The codes of packs or cases. Each stands for all of the supplier's packs that were received with it. */
+            /** @description The codes of packs or cases. The node also counts the supplier's other packs that were received with them. */
             codes: string[];
             /**
              * @description Counts only these packs and cases.
@@ -10595,19 +10615,6 @@ export interface components {
              */
             value: number;
         };
-        /** @description Counted packs on their way back to a member. */
-        ReturningPacks: {
-            /**
-             * Format: uint64
-             * @description Their number.
-             */
-            packs: number;
-            /**
-             * Format: uint32
-             * @description The member that sold them.
-             */
-            seller: number;
-        };
         /** @description An organisation's role on the ledger. */
         Role: "regulator" | "manufacturer" | "wholesaler" | "hospital" | "pharmacy";
         /** @description The kind of a line. */
@@ -10851,6 +10858,8 @@ export interface components {
             is_outdated: boolean;
             /** @description For one order: true if the other party cannot know this member's newest figures yet. */
             is_unsent: boolean;
+            /** @description The products of which the buyer has received more than the seller has shipped by count. */
+            unshipped?: components["schemas"]["UnshippedReceipt"][];
         };
         /** @description A request to redeem an invitation. */
         ShownInvitation: {
@@ -11185,7 +11194,7 @@ export interface components {
             unidentified_name?: string | null;
         };
         /** @description The kind of a task, with the call that settles it. */
-        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order" | "batch-disputed" | "counted-twice";
+        StockTaskKind: "similar-lot" | "duplicate" | "owned-by-mistake" | "overdue-order" | "unknown-pack-size" | "possible-recall" | "unidentified-medicine" | "unconfirmed-link" | "unconfirmed-mapping" | "prescription-validity" | "recount" | "pack-size-differs" | "wrong-link" | "receipt-without-order" | "batch-disputed" | "counted-twice" | "unshipped-receipt";
         /** @description The questions that wait for a pharmacist. */
         StockTasks: {
             /** @description The tasks. Each ends when its cause is gone. */
@@ -11888,6 +11897,18 @@ export interface components {
              * @description The number of items that are directly inside.
              */
             total: number;
+        };
+        /** @description Packs that a buyer has received on an order, and that are still on the seller's books. */
+        UnshippedReceipt: {
+            /** @description The order's number. */
+            number: string;
+            /**
+             * Format: uint64
+             * @description The number of packs.
+             */
+            packs: number;
+            /** @description The product's code, as in the order's lines. */
+            product: string;
         };
         /** @description A reason why a batch must not be used. */
         UnusableReason: {

@@ -23,7 +23,8 @@ import { MESSAGES } from "./messages.js";
 
 type Batch = Schema<"ShippedBatch">;
 
-const shipmentsQuery = (order?: string) =>
+/** Loads the counted goods of an order or, without one, those on their way to the member. */
+export const shipmentsQuery = (order?: string) =>
   queryOptions({
     queryKey: ["shipments", order],
     queryFn: () => body(api.GET("/v1/stock/shipments", { params: { query: order ? { order } : {} } })),
@@ -49,6 +50,7 @@ export function CountedGoods({ order }: { order?: Order }): ReactNode {
     <Card size="small" title={<h2>{t("countedGoods")}</h2>} extra={mayShip && button}>
       {data.is_unsent && <p className="secondary">{t("figuresUnsent")}</p>}
       {data.is_outdated && <Alert className="spaced" type="warning" showIcon title={t("outdated")} />}
+      {order && <UnshippedAlerts unshipped={data.unshipped ?? []} />}
       {data.batches.length > 0 ? (
         <BatchTable batches={data.batches} showsOrder={!order} />
       ) : (
@@ -57,6 +59,21 @@ export function CountedGoods({ order }: { order?: Order }): ReactNode {
       {order && isShipping && <CountedShipmentDialog order={order} onClose={() => setShipping(false)} />}
     </Card>
   );
+}
+
+/** Names the medicines of which the buyer has received more than the seller has shipped. */
+export function UnshippedAlerts({ unshipped }: { unshipped: Schema<"UnshippedReceipt">[] }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const nameOf = useMedicineNames(unshipped.map(({ product }) => product));
+  return unshipped.map(({ product, packs: count }) => (
+    <Alert
+      key={product}
+      className="spaced"
+      type="warning"
+      showIcon
+      title={t("unshipped", { name: nameOf(product), count })}
+    />
+  ));
 }
 
 function BatchTable({ batches, showsOrder }: { batches: Batch[]; showsOrder: boolean }): ReactNode {

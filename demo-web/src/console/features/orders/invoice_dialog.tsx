@@ -10,6 +10,7 @@ import { FormDialog } from "../../components/form_dialog.js";
 import { formatPrice } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { type Order, orderNumber, PRICE_PATTERN, useLineNames } from "./api.js";
+import { UnshippedAlerts } from "./counted_goods.js";
 import { MESSAGES } from "./messages.js";
 
 type Invoice = Schema<"OrderInvoice">;
@@ -30,11 +31,13 @@ export function InvoiceDialog({
   kind,
   order,
   earlier,
+  unshipped,
   onClose,
 }: {
   kind: Kind;
   order: Order;
   earlier: Invoice[];
+  unshipped: Schema<"UnshippedReceipt">[];
   onClose: () => void;
 }): ReactNode {
   const t = useMessages(MESSAGES);
@@ -45,10 +48,12 @@ export function InvoiceDialog({
     earlier
       .flatMap((invoice) => invoice.lines)
       .reduce((sum, line) => sum + (line.product === product ? line.quantity : 0), 0);
+  const sent = (line: Schema<"OrderLine">): number =>
+    Math.max(0, shipped(line) - (unshipped.find(({ product }) => product === line.product)?.packs ?? 0));
   const isCredit = kind === "credit-notes";
   const initialValues = {
     lines: lines.map((line) => ({
-      quantity: isCredit ? 0 : Math.max(0, shipped(line) - invoiced(line.product)),
+      quantity: isCredit ? 0 : Math.max(0, sent(line) - invoiced(line.product)),
       price: isCredit ? "" : formatPrice(line.price, order.currency),
     })),
   };
@@ -78,13 +83,14 @@ export function InvoiceDialog({
       onClose={onClose}
     >
       <NumberField />
+      <UnshippedAlerts unshipped={unshipped} />
       {isCredit && <p className="secondary">{t("creditWholePacks")}</p>}
       {lines.map((line, index) => (
         <div key={line.product} role="group" aria-label={lineName(line)}>
           <p>
             <strong>{lineName(line)}</strong>{" "}
             <span className="secondary">
-              {t("shippedAndBilled", { shipped: shipped(line), billed: invoiced(line.product) })}
+              {t("shippedAndBilled", { shipped: sent(line), billed: invoiced(line.product) })}
             </span>
           </p>
           <Row gutter={16}>

@@ -11,6 +11,7 @@ import { Loaded } from "../../components/error_alert.js";
 import { formatAmount, formatPrice, withCurrency } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { type Order, useLineNames } from "./api.js";
+import { shipmentsQuery } from "./counted_goods.js";
 import { DueCreditDialog, InvoiceDialog, type Kind, shipped } from "./invoice_dialog.js";
 import { findDifferences, InvoiceStatus } from "./invoice_status.js";
 import { MESSAGES } from "./messages.js";
@@ -32,6 +33,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
   const [entering, setEntering] = useState<Kind | "due">();
   const query = useQuery({ queryKey: ["invoices", order.id], queryFn: () => loadBilling(order.id) });
+  const shipments = useQuery(shipmentsQuery(order.id)).data;
   const net = query.data?.net ?? [];
   const missing = query.data?.missing ?? 0;
   const due = query.data?.due;
@@ -134,7 +136,15 @@ export function Invoices({ order }: { order: Order }): ReactNode {
           </p>
         </DueCreditDialog>
       )}
-      {entering && entering !== "due" && <InvoiceDialog kind={entering} order={order} earlier={net} onClose={close} />}
+      {entering && entering !== "due" && shipments && (
+        <InvoiceDialog
+          kind={entering}
+          order={order}
+          earlier={net}
+          unshipped={shipments.unshipped ?? []}
+          onClose={close}
+        />
+      )}
     </Card>
   );
 }

@@ -130,6 +130,10 @@ export const MESSAGES = defineMessages({
   invoiceNumberRequired: ["Enter the invoice number", "请填写发票号码"],
   invoiceDate: ["Invoice date", "开票日期"],
   invoiceLines: ["Billed", "开票明细"],
+  unshipped: [
+    "{name}: packs that the buyer has received, and the seller has not shipped: {count}. One of them must correct its entry.",
+    "{name}：收货数量比发货数量多 {count} 盒，请核对后由记录有误的一方更正。",
+  ],
   shippedAndBilled: ["Shipped: {shipped} · Already billed: {billed}", "已发货 {shipped} 盒 · 已开票 {billed} 盒"],
   packsOrZero: ["Enter a whole number, or 0 to leave this line out", "请输入整数，不开票请填 0"],
   nothingBilled: ["Bill at least one pack", "请至少为一种药品填写开票数量"],

@@ -252,7 +252,7 @@ export const DOUBTS = defineMessages({
   "no-batch": ["Possibly: no batch recorded", "可能涉及：未记录批号"],
   "similar-batch": ["Possibly: similar batch", "可能涉及：批号相近"],
   expiry: ["Possibly: expiry date not certain", "可能涉及：有效期待核实"],
-  "corrected-batch": ["Possibly: the batch was corrected", "可能涉及：批号曾更正"],
+  "corrected-batch": ["Possibly: the batch was corrected or is in doubt", "可能涉及：批号曾更正或存疑"],
   "no-serial": ["Possibly: no serial recorded", "可能涉及：未记录序列号"],
 });
 

@@ -243,6 +243,15 @@ export const TASK_MESSAGES = defineMessages({
     "Count the boxes. Then the buyer enters the return on this order, or the seller reverses its entry. A return that lacks the order must be reversed first.",
     "请清点实物，由购货单位按该订单办理退货，或由供货单位将销后退回记录冲红。已退货但未关联订单的，须先冲红。",
   ],
+  "unshipped-receipt": ["More received than shipped", "收货多于发货"],
+  "unshipped-receipt.task": [
+    "The buyer of order {other} has received more packs than the seller has shipped",
+    "订单 {other} 的收货数量多于发货数量",
+  ],
+  "unshipped-receipt.advice": [
+    "Count the boxes. Then the buyer corrects its receipt, or the seller enters the missing shipment.",
+    "请清点实物，由购货单位更正入库单，或由供货单位补录发货。",
+  ],
   "receipt-without-order": ["Receipt without its order", "入库单未关联订单"],
   "receipt-without-order.task": [
     "Order {other} shows a received batch as in transit",

@@ -190,6 +190,7 @@ function TaskActions({ task }: { task: Task }): ReactNode {
       );
     case "batch-disputed":
     case "counted-twice":
+    case "unshipped-receipt":
     case "receipt-without-order":
     case "overdue-order":
       return link("get /v1/purchase-orders/{order}", t("openOrder"), paths.order(other));
@@ -254,6 +255,7 @@ const SEVERITIES: Record<Task["kind"], Todo["severity"]> = {
   "overdue-order": "warning",
   "batch-disputed": "error",
   "counted-twice": "error",
+  "unshipped-receipt": "error",
   "receipt-without-order": "warning",
   recount: "warning",
   "wrong-link": "error",

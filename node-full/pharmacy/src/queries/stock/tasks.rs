@@ -137,16 +137,16 @@ fn order_differences(node: &Node, index: &LedgerIndex<'_>, member: MemberId) -> 
     let mut tasks = receipts_without_order(node, index, member, &shipped.batches)?;
     let disputed = shipped.disputes.iter().map(|it| {
         let lot = if it.buyer == member.0 { &it.received_lot } else { &it.shipped_lot };
-        (TaskKind::BatchDisputed, &it.number, &it.product, lot)
+        (TaskKind::BatchDisputed, &it.number, &it.product, Some(lot))
     });
     let twice = shipped.batches.iter().filter(|it| it.counted_twice > 0);
-    for (kind, order, product, lot) in
-        disputed.chain(twice.map(|it| (TaskKind::CountedTwice, &it.number, &it.product, &it.lot)))
-    {
+    let twice = twice.map(|it| (TaskKind::CountedTwice, &it.number, &it.product, Some(&it.lot)));
+    let unshipped = shipped.unshipped.iter().map(|it| (TaskKind::UnshippedReceipt, &it.number, &it.product, None));
+    for (kind, order, product, lot) in disputed.chain(twice).chain(unshipped) {
         let product = names::product(product)?;
         let task = StockTask::new(kind, Some(order.clone()));
         tasks.push(match own::info(index, member, &product)? {
-            Some(info) => task.about(&product, &info, Some(&names::lot(lot)?)),
+            Some(info) => task.about(&product, &info, lot.map(|it| names::lot(it)).transpose()?.as_ref()),
             None => task,
         });
     }

@@ -207,6 +207,8 @@ pub enum TaskKind {
     BatchDisputed,
     /// The seller of the order `other` has taken back packs that are still on the buyer's books.
     CountedTwice,
+    /// The buyer of the order `other` has received more packs than the seller has shipped by count.
+    UnshippedReceipt,
 }
 
 /// The moves between a member's locations in a period.

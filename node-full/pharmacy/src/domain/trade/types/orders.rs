@@ -340,6 +340,21 @@ pub struct ShippedBatches {
     /// The batches about which the parties disagree.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disputes: Vec<BatchDispute>,
+    /// The products of which the buyer has received more than the seller has shipped by count.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unshipped: Vec<UnshippedReceipt>,
+}
+
+/// Packs that a buyer has received on an order, and that are still on the seller's books.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct UnshippedReceipt {
+    /// The order's number.
+    pub number: String,
+    /// The product's code, as in the order's lines.
+    pub product: String,
+    /// The number of packs.
+    pub packs: u64,
 }
 
 /// Counted goods that one party has sent as one batch, and the other has received as another.

@@ -4,7 +4,10 @@ use super::{Source, is_off_ledger, plan::Plan};
 use crate::{
     domain::{
         medicines::service::links,
-        trade::{service::orders::shipments, types::orders::ShippedBatch},
+        trade::{
+            service::orders::shipments,
+            types::orders::{ShippedBatch, ShippedBatches},
+        },
     },
     workflows::goods_in::types::NewDelivery,
 };
@@ -13,7 +16,8 @@ use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names::product_text, problem::Problem};
 use std::collections::BTreeMap;
 
-/// Questions a batch that is on its way under an order that the delivery omits, or that takes the place of a shipped one.
+/// Questions a batch that is on its way under an order that the delivery omits, that takes the place of a shipped one, or of
+/// which less was shipped.
 pub(super) fn compare(
     node: &Node,
     member: MemberId,
@@ -25,9 +29,9 @@ pub(super) fn compare(
     if delivery.confirmed || matches!(source, Source::List | Source::Opening) || lines.peek().is_none() {
         return Ok(());
     }
-    let shipped = match &delivery.order {
-        Some(order) => shipments::of_order(node, member, order)?.batches,
-        None => shipments::underway(node, member, false)?.batches,
+    let ShippedBatches { batches: shipped, is_outdated, .. } = match &delivery.order {
+        Some(order) => shipments::of_order(node, member, order)?,
+        None => shipments::underway(node, member, false)?,
     };
     let mut totals = BTreeMap::<_, u64>::new();
     for line in lines.filter(|_| !shipped.is_empty()) {
@@ -45,7 +49,11 @@ pub(super) fn compare(
             (Some(it), None) => Some(question("invalid.batch-underway", it)),
             (same, Some(_)) if same.is_none_or(|it| it.in_transit < *total) => batches()
                 .find(|it| it.in_transit > 0 && !is_same_lot(&it.lot, lot.as_str()))
-                .map(|it| question("invalid.batch-unshipped", it)),
+                .map(|it| question("invalid.batch-unshipped", it))
+                .or_else(|| {
+                    let it = same.filter(|it| it.shipped > 0 && !is_outdated)?;
+                    Some(question("invalid.batch-surplus", it).with("count", it.in_transit))
+                }),
             _ => None,
         };
         if let Some(problem) = problem {

@@ -9,7 +9,9 @@ use super::{
     index::{OrderHead, Orders},
     lock,
     movement::wrong_supplier,
-    product_key_text, short_id, step_id, view,
+    product_key_text, short_id, step_id,
+    tally::Tally,
+    view,
 };
 use crate::domain::{
     money::Money,
@@ -189,13 +191,23 @@ pub(super) fn describe(invoice: Invoice) -> Option<OrderInvoice> {
 
 /// Validates a new invoice, and fills in what it leaves to the order.
 fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, Problem> {
-    let progress = view::describe(orders, order)?;
+    let tally = Tally::of(orders, order)?;
+    let progress = view::describe_tally(orders, order, &tally)?;
     let earlier = net(orders, &order.head)?;
     require_documents(order, &earlier)?;
     let number = Some(checked_number(orders, order, &new.number)?);
     // Packs that were shipped before a cancellation must still be paid for.
     if order.cancellation.is_some() && progress.lines.iter().all(|line| line.in_transit + line.received == 0) {
         return Err(order.problem(Code::RequestOrderCancelled));
+    }
+    // Either party may have mistyped, so neither figure is a safe default.
+    let unshipped: u64 =
+        tally.progress(&orders.index(), order.head.buyer, &|_| true)?.values().map(|it| it.unshipped).sum();
+    if unshipped > 0 && new.lines.is_none() {
+        return Err(order
+            .problem(Code::RequestOrderStep)
+            .because("invalid.invoice-unshipped")
+            .with("count", unshipped));
     }
     let lines = new.lines.clone().unwrap_or_else(|| differences(&progress.lines, &earlier, 1));
     if lines.is_empty() && new.lines.is_none() {

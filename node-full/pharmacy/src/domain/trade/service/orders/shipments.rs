@@ -11,7 +11,7 @@ use super::{
 };
 use crate::domain::trade::{
     service::parties,
-    types::orders::{ShippedBatch, ShippedBatches},
+    types::orders::{ShippedBatch, ShippedBatches, UnshippedReceipt},
 };
 use medproof_core::{coverage::is_same_lot, identity::MemberId};
 use medproof_ledger::node::Node;
@@ -51,6 +51,7 @@ pub(crate) fn underway(node: &Node, member: MemberId, with_serials: bool) -> Res
         let found = describe(orders, &order, &tally, &sum_flows(orders, &tally)?)?;
         all.is_outdated |= found.is_outdated;
         all.disputes.extend(found.disputes);
+        all.unshipped.extend(found.unshipped.into_iter().filter(|_| !found.is_outdated));
         let is_twice = |it: &ShippedBatch| !with_serials && !found.is_outdated && it.counted_twice > 0;
         let is_incoming = |it: &ShippedBatch| if is_buyer { it.in_transit > 0 } else { it.returning > 0 };
         all.batches.extend(found.batches.into_iter().filter(|it| is_incoming(it) || is_twice(it)));
@@ -99,5 +100,11 @@ pub(super) fn describe(
         }));
     }
     let is_outdated = tally.seller.is_outdated || tally.buyer.is_outdated;
-    Ok(ShippedBatches { batches, is_unsent: false, is_outdated, disputes: disputes::list(order, flows) })
+    let unshipped = progress.iter().filter(|(_, it)| it.unshipped > 0).map(|(product, it)| UnshippedReceipt {
+        number: order.label(),
+        product: product_text(product),
+        packs: it.unshipped,
+    });
+    let disputes = disputes::list(order, flows);
+    Ok(ShippedBatches { batches, is_unsent: false, is_outdated, disputes, unshipped: unshipped.collect() })
 }
