@@ -272,8 +272,9 @@ fn an_approval_request_is_described_in_words() {
 #[test]
 fn every_phrase_in_use_exists_in_both_languages() {
     let sources = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let phrases: BTreeMap<String, [String; 2]> =
-        serde_json::from_str(include_str!("../basics/src/phrases.json")).unwrap();
+    let text = include_str!("../basics/src/phrases.json");
+    let phrases: BTreeMap<String, [String; 2]> = serde_json::from_str(text).unwrap();
+    assert_eq!(text.lines().filter(|line| line.starts_with("  \"")).count(), phrases.len(), "a key is there twice");
     let placeholders = |text: &str| -> BTreeSet<String> {
         text.split('{').skip(1).map(|rest| rest.split_once('}').unwrap().0.to_owned()).collect()
     };

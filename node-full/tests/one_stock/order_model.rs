@@ -7,7 +7,7 @@ use super::{
     wholesale::{CASE, SHIP, TAKE_BACK, goods, order_counted, sell, stock_up},
 };
 use crate::rng::{SeededRng, env_or};
-use serde_json::json;
+use serde_json::{Value, json};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn both_parties_never_count_the_same_packs_in_silence() {
@@ -76,6 +76,58 @@ async fn a_mistyped_receipt_is_a_task_and_is_never_billed() {
         }
     }
     assert!(refused > 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_on_the_wrong_order_is_not_billed_twice() {
+    for has_refusal in [false, true] {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let lines = json!([{ "product": gtin(1), "quantity": 10, "price": "8" }]);
+        let order = json!({ "number": "PO-2", "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
+        buyer.post("/v1/purchase-orders", order).await;
+        seller.post("/v1/goods-in", with(goods("A2", 5), "order", Value::Null)).await;
+        for path in [SHIP, TAKE_BACK].into_iter().filter(|_| has_refusal) {
+            seller.post(path, goods("A1", 5)).await;
+        }
+        seller.post(SHIP, with(goods("A2", 5), "order", "PO-2")).await;
+        assert!(buyer.send("/v1/goods-in", &goods("A2", 5)).await.text().contains("under order PO-2"));
+        buyer.post("/v1/goods-in", with(goods("A2", 5), "confirmed", true)).await;
+        for _ in 0..2 {
+            assert!(seller.tasks().await.contains(&json!("unshipped-receipt")));
+        }
+        let invoice = seller.send("/v1/orders/PO-1/invoices", &json!({ "number": "I1" })).await;
+        assert!(invoice.text().contains("than you have shipped: 5"), "{}", invoice.text());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recall_counts_what_is_on_the_road_whatever_the_seller_takes_back() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    for round in 0..12 {
+        let node = region().await;
+        let [seller, buyer] = order_counted(&node).await;
+        let [kept, refused, underway] = [1, 0, 0].map(|min| min + rng.below(3) as u32);
+        seller.post(SHIP, goods("A1", kept + refused + underway)).await;
+        buyer.post("/v1/goods-in", goods("A1", kept)).await;
+        if refused > 0 {
+            seller.post(TAKE_BACK, goods("A1", refused)).await;
+        }
+        // More than is on its way cannot be a refusal: it is a return that the buyer has not entered.
+        if kept > underway {
+            seller.post(TAKE_BACK, with(goods("A1", kept), "confirmed", true)).await;
+        }
+        let path = format!("/v1/recalls/progress?product={}&lot=A1", gtin(1));
+        for is_returned in [false, true] {
+            if is_returned && kept > underway {
+                buyer.post("/v1/stock/return", goods("A1", kept)).await;
+                assert!(seller.get("/v1/stock/shipments").await["batches"].as_array().is_some_and(Vec::is_empty));
+            }
+            let holders = seller.get(&path).await["holders"].take();
+            let own = holders.as_array().into_iter().flatten().find(|it| it["member"] == HOSPITAL);
+            assert_eq!(own.map(|it| &it["without_serials"]["in_transit"]), Some(&json!(underway)), "round {round}");
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -539,7 +539,7 @@ async fn a_receipt_that_moves_to_another_order_takes_its_price_and_its_returns()
     let order = json!({ "number": "PO-2", "supplier": { "member": HOSPITAL }, "currency": "CNY", "lines": lines });
     buyer.post("/v1/purchase-orders", order).await;
     seller.post(SHIP, goods("A1", 10)).await;
-    buyer.post("/v1/goods-in", with(goods("A1", 10), "order", "PO-2")).await;
+    buyer.post("/v1/goods-in", with(with(goods("A1", 10), "order", "PO-2"), "confirmed", true)).await;
     buyer.post("/v1/goods-in/1/correct", json!({ "without_order": true, "order": "PO-1", "reason": "Typo" })).await;
     assert_eq!(buyer.amounts().await, "0 80 0 0 80 0");
     buyer.refusal("/v1/stock/return", with(goods("A1", 1), "order", "PO-2")).await;

@@ -11,13 +11,16 @@ use crate::{
     },
     workflows::goods_in::types::NewDelivery,
 };
-use medproof_core::{coverage::is_same_lot, identity::MemberId};
+use medproof_core::{
+    coverage::is_same_lot,
+    identity::{Lot, MemberId},
+};
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::api::{invalid, names::product_text, problem::Problem};
 use std::collections::BTreeMap;
 
-/// Questions a batch that is on its way under an order that the delivery omits, that takes the place of a shipped one, or of
-/// which less was shipped.
+/// Questions a batch that is on its way under an order that the delivery omits, or of which the named order has less on
+/// its way.
 pub(super) fn compare(
     node: &Node,
     member: MemberId,
@@ -29,36 +32,71 @@ pub(super) fn compare(
     if delivery.confirmed || matches!(source, Source::List | Source::Opening) || lines.peek().is_none() {
         return Ok(());
     }
-    let ShippedBatches { batches: shipped, is_outdated, .. } = match &delivery.order {
-        Some(order) => shipments::of_order(node, member, order)?,
-        None => shipments::underway(node, member, false)?,
-    };
+    let underway = shipments::underway(node, member, false)?.batches;
+    let ordered = delivery.order.as_ref().map(|order| shipments::of_order(node, member, order)).transpose()?;
+    let has_shipments = !underway.is_empty() || ordered.iter().any(|it| !it.batches.is_empty());
     let mut totals = BTreeMap::<_, u64>::new();
-    for line in lines.filter(|_| !shipped.is_empty()) {
+    for line in lines.filter(|_| has_shipments) {
         let Some((product, lot, packs)) = line.contents.first() else { continue };
         let total = totals.entry((product.clone(), lot.clone())).or_default();
         *total += u64::from(*packs);
         let codes = links::products(&LedgerIndex::new(&node.view()), member, product)?;
-        let codes: Vec<_> = codes.iter().map(product_text).collect();
-        let batches = || shipped.iter().filter(|it| !it.has_serials && codes.contains(&it.product));
-        let question = |phrase, it: &ShippedBatch| {
-            invalid::value("lot", lot.as_str(), phrase).with("number", &it.number).with("expected", &it.lot)
-        };
-        let problem = match (batches().find(|it| is_same_lot(&it.lot, lot.as_str())), &delivery.order) {
-            (Some(it), None) if it.seller == member.0 => Some(question("invalid.batch-returning", it)),
-            (Some(it), None) => Some(question("invalid.batch-underway", it)),
-            (same, Some(_)) if same.is_none_or(|it| it.in_transit < *total) => batches()
-                .find(|it| it.in_transit > 0 && !is_same_lot(&it.lot, lot.as_str()))
-                .map(|it| question("invalid.batch-unshipped", it))
-                .or_else(|| {
-                    let it = same.filter(|it| it.shipped > 0 && !is_outdated)?;
-                    Some(question("invalid.batch-surplus", it).with("count", it.in_transit))
-                }),
-            _ => None,
+        let goods = Goods { codes: codes.iter().map(product_text).collect(), lot, packs: *total };
+        let mut same =
+            underway.iter().filter(|it| goods.is_product(it) && goods.is_lot(it) && it.in_transit + it.returning > 0);
+        let problem = match &ordered {
+            Some(ordered) => {
+                let is_other = |it: &&ShippedBatch| ordered.batches.iter().all(|own| own.order != it.order);
+                goods.compare(ordered, same.filter(is_other).find(|it| it.buyer == member.0 && it.in_transit > 0))
+            }
+            None => same.next().map(|it| {
+                goods.question(
+                    if it.seller == member.0 { "invalid.batch-returning" } else { "invalid.batch-underway" },
+                    it,
+                )
+            }),
         };
         if let Some(problem) = problem {
             line.outcome = Err(problem.extra("is_confirmable", true));
         }
     }
     Ok(())
+}
+
+/// The packs of one batch in a delivery.
+struct Goods<'a> {
+    /// All codes of their medicine.
+    codes: Vec<String>,
+    lot: &'a Lot,
+    packs: u64,
+}
+
+impl Goods<'_> {
+    /// Questions packs that are not on their way under their order. `elsewhere` is their batch on another one.
+    fn compare(&self, ordered: &ShippedBatches, elsewhere: Option<&ShippedBatch>) -> Option<Problem> {
+        let batches = || ordered.batches.iter().filter(|it| self.is_product(it));
+        let in_transit = batches().find(|it| self.is_lot(it)).map_or(0, |it| it.in_transit);
+        if self.packs <= in_transit {
+            None
+        } else if let Some(it) = elsewhere {
+            Some(self.question("invalid.batch-underway", it))
+        } else if let Some(it) = batches().find(|it| it.in_transit > 0 && !self.is_lot(it)) {
+            Some(self.question("invalid.batch-unshipped", it))
+        } else {
+            let it = ordered.batches.iter().find(|it| it.shipped > 0 && !ordered.is_outdated)?;
+            Some(self.question("invalid.batch-surplus", it).with("count", in_transit))
+        }
+    }
+
+    fn is_product(&self, batch: &ShippedBatch) -> bool {
+        !batch.has_serials && self.codes.contains(&batch.product)
+    }
+
+    fn is_lot(&self, batch: &ShippedBatch) -> bool {
+        is_same_lot(&batch.lot, self.lot.as_str())
+    }
+
+    fn question(&self, phrase: &'static str, batch: &ShippedBatch) -> Problem {
+        invalid::value("lot", self.lot.as_str(), phrase).with("number", &batch.number).with("expected", &batch.lot)
+    }
 }

@@ -1,16 +1,20 @@
-//! Finds the goods that an order's seller and buyer have booked under different batch numbers, on their way out or back.
+//! Finds the goods that an order's seller and buyer have booked under different batch numbers, on their way out or back,
+//! and those that only the buyer has booked.
 
 use super::{
     Order,
     flows::{Flows, FlowsByBatch, sum_flows},
-    index::Orders,
+    index::{OrderHead, Orders},
+    product_key,
+    statement::SALES,
     tally::Tally,
 };
 use crate::domain::trade::types::orders::BatchDispute;
 use medproof_core::identity::{MemberId, PackId, ProductCode};
 use medproof_ledger::node::Node;
-use medproof_platform::api::{names::product_text, problem::Problem};
+use medproof_platform::api::{names, names::product_text, problem::Problem};
 use medproof_rules::body::TradeId;
+use std::collections::BTreeMap;
 
 /// The disputes about the goods that one party has received under an order, with what it needs to find them.
 pub(crate) struct DisputedArrivals {
@@ -43,9 +47,34 @@ pub(crate) fn of_order(node: &Node, id: TradeId) -> Result<Vec<DisputedArrivals>
     Ok(order.head.parties().filter(|it| served.contains(it)).map(of_party).collect())
 }
 
-/// Returns true if the parties disagree about a batch.
-pub(super) fn has_disputes(orders: &Orders, tally: &Tally) -> Result<bool, Problem> {
-    Ok(!tally.seller.batches.is_empty() && disputed_lots(&sum_flows(orders, tally)?).next().is_some())
+/// Returns true if the parties disagree about a batch, or about the quantity that has arrived.
+pub(super) fn has_disputes(orders: &Orders, head: &OrderHead, tally: &Tally) -> Result<bool, Problem> {
+    if head.seller.is_none() {
+        return Ok(false);
+    }
+    let flows = sum_flows(orders, tally)?;
+    Ok(disputed_lots(&flows).next().is_some() || !unshipped(orders, head, &flows)?.is_empty())
+}
+
+/// Counts the packs of each product that the buyer has received beyond those that were shipped and not refused. Finds none
+/// unless the seller has shipped by count: on this order, or else one of the received batches.
+pub(super) fn unshipped(
+    orders: &Orders,
+    head: &OrderHead,
+    flows: &FlowsByBatch,
+) -> Result<BTreeMap<ProductCode, u64>, Problem> {
+    let Some(seller) = head.seller else { return Ok(BTreeMap::new()) };
+    let mut is_comparable = false;
+    let mut totals = BTreeMap::<_, [u64; 2]>::new();
+    for ((product, ..), it) in flows.iter().filter(|((.., has_serials), _)| !has_serials) {
+        let batch = (seller, product.clone(), names::lot(&it.lot)?);
+        is_comparable |= it.shipped > 0 || SALES.under(&orders.rows, &batch).first()?.is_some();
+        let [received, shipped] = totals.entry(product_key(&orders.index(), head.buyer, product)?).or_default();
+        *received += it.received;
+        *shipped += it.shipped - it.refused();
+    }
+    let surplus = totals.into_iter().map(|(product, [received, shipped])| (product, received.saturating_sub(shipped)));
+    Ok(surplus.filter(|(_, packs)| is_comparable && *packs > 0).collect())
 }
 
 /// Lists the disputes in an order's flows.

@@ -4,8 +4,10 @@ use super::{
     Order, OrderRole,
     credited_returns::{self, PacksByProduct},
     deduction::{self, Deduction},
+    disputes,
     document::{self, OrderDocument, total},
     find,
+    flows::sum_flows,
     index::{OrderHead, Orders},
     lock,
     movement::wrong_supplier,
@@ -201,8 +203,7 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
         return Err(order.problem(Code::RequestOrderCancelled));
     }
     // Either party may have mistyped, so neither figure is a safe default.
-    let unshipped: u64 =
-        tally.progress(&orders.index(), order.head.buyer, &|_| true)?.values().map(|it| it.unshipped).sum();
+    let unshipped: u64 = disputes::unshipped(orders, &order.head, &sum_flows(orders, &tally)?)?.values().sum();
     if unshipped > 0 && new.lines.is_none() {
         return Err(order
             .problem(Code::RequestOrderStep)

@@ -36,7 +36,7 @@ impl ClosedOrder {
     /// Describes a closed order. Returns `None` if something other than a return could still reopen it, or goods are
     /// underway or in dispute.
     pub(super) fn new(orders: &Orders, head: OrderHead, tally: &Tally) -> std::result::Result<Option<Self>, Problem> {
-        if tally.has_goods_underway(&orders.index(), head.buyer)? || disputes::has_disputes(orders, tally)? {
+        if tally.has_goods_underway(&orders.index(), head.buyer)? || disputes::has_disputes(orders, &head, tally)? {
             return Ok(None);
         }
         for shipment in store::shipments(&orders.rows, head.id)? {

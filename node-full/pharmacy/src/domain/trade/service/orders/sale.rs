@@ -105,7 +105,11 @@ impl Sale {
         for batch in tally.seller.batches.iter().filter(|it| it.received > 0) {
             let key = (tally.seller.as_ordered(&batch.product)?, batch.lot.to_ascii_uppercase(), false);
             let flows = before.get(&key).zip(after.remove(&key));
-            let refused = flows.map_or(0, |(old, new)| old.refused() + old.lacking().saturating_sub(new.lacking()));
+            let refused = flows.map_or(0, |(old, new)| {
+                // Such packs may be a return that the seller has not heard of.
+                let is_unclear = tally.buyer.is_outdated || new.unannounced() > old.unannounced();
+                old.refused() + if is_unclear { 0 } else { old.lacking().saturating_sub(new.lacking()) }
+            });
             let (Some(seller), Ok(refused)) = (order.head.seller, u32::try_from(refused)) else { continue };
             let key = (order.head.id, seller, names::product(&batch.product)?, names::lot(&batch.lot)?);
             REFUSED.set(tx, &key, (refused > 0).then_some(&refused))?;

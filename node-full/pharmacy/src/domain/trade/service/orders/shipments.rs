@@ -100,11 +100,9 @@ pub(super) fn describe(
         }));
     }
     let is_outdated = tally.seller.is_outdated || tally.buyer.is_outdated;
-    let unshipped = progress.iter().filter(|(_, it)| it.unshipped > 0).map(|(product, it)| UnshippedReceipt {
-        number: order.label(),
-        product: product_text(product),
-        packs: it.unshipped,
-    });
+    let unshipped = disputes::unshipped(orders, &order.head, flows)?
+        .into_iter()
+        .map(|(product, packs)| UnshippedReceipt { number: order.label(), product: product_text(&product), packs });
     let disputes = disputes::list(order, flows);
     Ok(ShippedBatches { batches, is_unsent: false, is_outdated, disputes, unshipped: unshipped.collect() })
 }

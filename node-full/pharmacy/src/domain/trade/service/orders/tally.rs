@@ -67,8 +67,6 @@ pub(super) struct Progress {
     pub(super) returned: u64,
     /// The counted packs in transit. Negative if the buyer has received more than the seller has shipped by count.
     pub(super) counted_in_transit: i64,
-    /// The packs that the buyer has received beyond the shipments. Always 0 if the seller has booked none by count.
-    pub(super) unshipped: u64,
     /// The packs that have gone back off the ledger, and that the seller has not taken back.
     pub(super) counted_returning: u64,
     /// The same, without the loose units that only fill up an opened pack. Negative if the seller has taken back more.
@@ -128,13 +126,11 @@ impl Tally {
         dispensed(index, self.packs.keys().chain(&self.returned))
     }
 
-    /// Returns true if a return or a counted shipment has not arrived, or goods have arrived that were never sent.
+    /// Returns true if a return or a counted shipment has not arrived, or a return has arrived that was never sent.
     pub(super) fn has_goods_underway(&self, index: &LedgerIndex<'_>, buyer: MemberId) -> Result<bool, Problem> {
         let mut counts = self.progress(index, buyer, &|_| true)?.into_values();
         Ok(!self.returning.is_empty()
-            || counts.any(|it| {
-                it.counted_in_transit > 0 || it.counted_returning + it.unshipped > 0 || it.counted_not_back < 0
-            }))
+            || counts.any(|it| it.counted_in_transit > 0 || it.counted_returning > 0 || it.counted_not_back < 0))
     }
 
     fn count(
@@ -285,9 +281,6 @@ impl Tally {
         for (key, [sent, taken_back, refused]) in flows {
             let it = counts.entry(key).or_default();
             let sent = sent + it.returned_by_count;
-            if !self.seller.batches.is_empty() {
-                it.unshipped = (it.received + it.returned).saturating_sub(sent);
-            }
             // Goods that the buyer has refused at the door come back without a return.
             let refused = refused.min(sent.saturating_sub(it.received + it.returned));
             let [sent, taken_back] = [sent - refused, taken_back - refused];

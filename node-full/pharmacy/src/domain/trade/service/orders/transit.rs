@@ -86,9 +86,9 @@ fn count(orders: &Orders, id: TradeId, wanted: &Batches<'_>) -> Result<Option<Tr
         let is_disputed =
             disputes.iter().any(|it| !it.is_return && (&it.product, &it.shipped_lot) == (&batch.product, &batch.lot));
         let unreceived = own.shipped.saturating_sub(own.received);
-        // Packs that seem refused at the door may be a return that the seller has not heard of.
+        // Packs that only seem refused at the door may be a return that the seller has not heard of.
         let (outbound, refused) = if tally.buyer.is_outdated || own.unannounced() > 0 {
-            (unreceived, 0)
+            (unreceived - own.refused(), own.refused())
         } else {
             (if is_disputed { own.lacking() } else { batch.in_transit }, unreceived - own.lacking())
         };
