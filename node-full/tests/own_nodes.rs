@@ -109,6 +109,9 @@ fn a_counted_return_is_on_its_way_although_the_seller_has_not_heard_of_it() {
     buyer.wait_for_output("order incoming", "L1");
     buyer.json(&format!("stock receive {batch} --quantity 4 --order PO-1"));
     seller.wait_for_output("order show PO-1 --json", r#""delivered""#);
+    assert!(
+        seller.output(&format!("stock customer-return {batch} --quantity 1 --order PO-1")).contains("`--confirmed`")
+    );
     regulator.json(&format!("recall add {batch} --as regulator --yes"));
     wait_until("the seller has finished", || seller.call(&format!("recall complete {batch}")).status.success());
     let progress = format!("recall progress {batch} --as regulator");
@@ -120,6 +123,19 @@ fn a_counted_return_is_on_its_way_although_the_seller_has_not_heard_of_it() {
         holders.as_array().unwrap().iter().any(|it| it["member"] == 2 && it["without_serials"]["in_transit"] == 4)
     });
     assert!(regulator.output(&format!("recall close {batch}")).contains("on their way: 4"));
+    wait_until("the buyer has sent its figures", || {
+        text(&buyer, "/v1/stock/shipments?order=PO-1").contains(r#""is_unsent":false"#)
+    });
+    for command in ["stop 3", "start 2"] {
+        net.send_command(command);
+    }
+    seller.wait_for_output(&format!("recall progress {batch}"), "on their way back");
+    assert!(!seller.output(&format!("recall progress {batch}")).contains("declared"));
+    assert!(seller.output(&format!("recall complete {batch}")).contains("on their way back"));
+    assert!(seller.output(&format!("recall complete {batch} --confirmed")).contains("declared"));
+    net.send_command("start 3");
+    seller.wait_for_output(&format!("recall progress {batch}"), "not collected 4");
+    assert!(!seller.output(&format!("recall progress {batch}")).contains("declared"));
 }
 
 #[test]

@@ -100,7 +100,12 @@ impl Printer {
             (CommandError::Local(error), true) => self.view(&error.into()).to_string(),
             (CommandError::Local(error), false) => self.render_with_file(error),
             (CommandError::Refused(problem), true) => problem.to_string(),
-            (CommandError::Refused(problem), false) => self.refused_lines(&ProblemDetails::read(problem)).join("\n"),
+            (CommandError::Refused(problem), false) => {
+                let mut lines = self.refused_lines(&ProblemDetails::read(problem));
+                let needs_hint = problem.get("is_confirmable").is_some() && !lines.iter().any(|it| it.contains("--"));
+                lines.extend(needs_hint.then(|| self.phrase("advice.confirmed", &[])));
+                lines.join("\n")
+            }
         };
         // The exit code still reports the failure if standard error is closed or full.
         let _ = writeln!(io::stderr(), "{}", if self.is_json { printable_json(&text) } else { printable(&text) });

@@ -54,6 +54,8 @@ fn describe(context: &CommandContext, found: Value) -> Result<CommandOutput> {
             let key = if uncollected > in_transit { "note.recall-uncollected" } else { "note.recall-collection" };
             output.phrase(key, &[("name", &name), ("left", &uncollected), ("done", &collected), ("missing", &missing)])
         }));
+        notes
+            .extend(holder.awaited_orders.map(|_| format!("{name}: {}", output.phrase("invalid.recall-awaited", &[]))));
         let disputed = Some(holder.disputed_lots.join(", ")).filter(|lots| !lots.is_empty());
         notes.extend(disputed.map(|lots| output.phrase("note.recall-disputed", &[("name", &name), ("lots", &lots)])));
         notes.extend(holder.patients.and_then(|patients| patients.unknown).map(|count| {

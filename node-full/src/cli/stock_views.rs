@@ -51,7 +51,7 @@ pub(crate) enum StockViewCommand {
     CorrectBatch(CorrectDispensingArgs),
     /// Convert a batch to the corrected pack size of its medicine.
     Convert(ConvertArgs),
-    /// Reverse a write-off of counted stock, its return to the supplier, or a patient's return.
+    /// Reverse a write-off, shipment or return of counted stock, including a customer's or a patient's return.
     Reverse(ReverseEntryArgs),
 }
 

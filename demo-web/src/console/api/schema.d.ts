@@ -6458,6 +6458,11 @@ export interface components {
         /** @description One member's part in a recall. */
         HolderProgress: {
             /**
+             * Format: uint64
+             * @description The number of its sales whose buyer has newer figures that have not reached it. Those may have a return.
+             */
+            awaited_orders?: number | null;
+            /**
              * @description The state of its shelves. Null means "not reported": it may have stock that the ledger does not show.
              * @default null
              */

@@ -184,6 +184,11 @@ export const MESSAGES = defineMessages({
     "Members that did not answer just now: {count}. They may have found more stock and patients since their last report.",
     "{count} 家单位暂未应答，上次上报后可能又查出库存和患者。",
   ],
+  awaited: [
+    "A buyer has newer figures, which have not reached its supplier. More packs may be on their way back.",
+    "购货单位的最新数据尚未送达供货单位，可能还有退货在途。",
+  ],
+  returnsUnknown: ["Returns may be missing", "退货数据可能不全"],
   asOf: ["as of {time}", "截至 {time}"],
   todoUnknown: ["{name}: check your stock, the progress could not be loaded", "{name}：进度加载失败，请核查库存"],
   todoRecent: ["{name}: do not use", "{name}：请勿使用"],

@@ -24,7 +24,7 @@ import { MESSAGES } from "./messages.js";
 /** The share of packs that are collected, and of patients who are reached. */
 export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { collected, missing, unconfirmed, patients, counts, unreported, silent, outdated } = summary;
+  const { collected, missing, unconfirmed, patients, counts, unreported, silent, outdated, awaited } = summary;
   const onRecord = patients?.affected ?? 0;
   const unknown = patients?.unknown ?? 0;
   const withoutPatient = patients?.without_patient ?? 0;
@@ -36,6 +36,7 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
   const warnings = [
     silent > 0 && t("silent", { count: silent }),
     outdated > 0 && t("outdated", { count: outdated }),
+    awaited > 0 && t("awaited"),
     missing > 0 && t("missingPacks", { count: missing }),
     unconfirmed > 0 && t("unconfirmed", { count: unconfirmed }),
     unknown > 0 && t("patientUnknown", { count: unknown }),
@@ -49,12 +50,13 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
         .filter(({ total }) => total > 0)
         .map(({ text, done, total }) => {
           const label = t(text, { done: formatNumber(done), total: formatNumber(total) });
+          const gap = findGap(summary, text === "reachedOf", done === total);
           return (
             <div key={text} style={{ flex: "1 1 280px" }}>
               {label}
-              {(text === "reachedOf" || done === total) && hasUnlisted(summary) ? (
+              {gap ? (
                 <div>
-                  <StatusTag tone="warning">{t("listIncomplete")}</StatusTag>
+                  <StatusTag tone="warning">{t(gap)}</StatusTag>
                 </div>
               ) : (
                 <Share label={label} done={done} total={total} />
@@ -69,6 +71,12 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
       ))}
     </Flex>
   );
+}
+
+/** Returns the warning that replaces a bar which would promise too much. */
+function findGap(summary: Summary, isOfPatients: boolean, isFull: boolean): "listIncomplete" | "returnsUnknown" | null {
+  if ((isOfPatients || isFull) && hasUnlisted(summary)) return "listIncomplete";
+  return !isOfPatients && isFull && summary.awaited > 0 ? "returnsUnknown" : null;
 }
 
 /** A bar that rounds down, so that it shows 100% only when nothing is left. */

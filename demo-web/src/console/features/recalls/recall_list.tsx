@@ -95,16 +95,17 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
   const share = (row: RecallRow): ReactNode => {
     const summary = summaryOf(row);
     if (!summary) return null;
-    const { collected, open, missing, total, unreached } = summary;
-    const hasPatientsLeft = unreached > 0 || hasUnlisted(summary);
+    const { collected, open, missing, total, unreached, awaited } = summary;
+    const hasWorkLeft = unreached + awaited > 0 || hasUnlisted(summary);
     return (
       <>
-        {total > 0 && !(collected === total && hasPatientsLeft) && (
+        {total > 0 && !(collected === total && hasWorkLeft) && (
           <Share label={t("progress")} done={collected} total={total} />
         )}
         {total > 0 && <div className="secondary">{t("toSecure", { count: open })}</div>}
         {missing > 0 && <StatusTag tone="warning">{t("missingPacks", { count: missing })}</StatusTag>}
         {unreached > 0 && <div className="secondary">{t("stillToReach", { count: unreached })}</div>}
+        {awaited > 0 && <StatusTag tone="warning">{t("returnsUnknown")}</StatusTag>}
         {hasUnlisted(summary) && <StatusTag tone="warning">{t("listIncomplete")}</StatusTag>}
       </>
     );

@@ -59,7 +59,8 @@ impl Scope {
         with_counted: bool,
     ) -> std::result::Result<HolderProgress, Problem> {
         let orders = if with_counted { transit::of_batches(node, member, &self.batches)? } else { Vec::new() };
-        let in_transit = orders.iter().filter(|it| it.seller == member).map(|it| it.outbound + it.returning).sum();
+        let sales = || orders.iter().filter(|it| it.seller == member);
+        let in_transit = sales().map(|it| it.outbound + it.returning).sum();
         let counted =
             with_counted.then(|| count_without_serials(node, (member, self), &mut packs, in_transit)).transpose()?;
         if packs.returned > 0 {
@@ -74,6 +75,7 @@ impl Scope {
             collection: Some(Collection::default()),
             disputed_lots: if with_counted { self.disputed_lots(node, member)? } else { Vec::new() },
             returns: Vec::from_iter(orders.iter().filter_map(|it| CountedReturns::of(it, member))),
+            awaited_orders: Some(sales().filter(|it| it.is_outdated).count() as u64).filter(|count| *count > 0),
             ..HolderProgress::default()
         };
         if holder.is_affected() {

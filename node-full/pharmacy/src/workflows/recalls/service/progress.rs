@@ -138,7 +138,7 @@ fn declare(
         if !request.confirmed {
             require_no_gaps(std::slice::from_ref(&own), (0, 0))?;
         }
-        let completion = (node.clock().now().0, responses::open_calls(&own));
+        let completion = (node.clock().now().0, responses::open_calls(&own), own.awaited_orders.unwrap_or(0));
         node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;
     }
     Ok(recall)
@@ -180,6 +180,7 @@ fn require_no_gaps(holders: &[HolderProgress], (unfinished, silent): (usize, usi
         (is_unreached, "invalid.recall-unreached"),
         (uncollected > 0, "invalid.recall-uncollected"),
         (disputed.is_some(), "invalid.recall-disputed"),
+        (holders.iter().any(|it| it.awaited_orders.is_some()), "invalid.recall-awaited"),
         (outside > 0, "invalid.recall-outside"),
         (unfinished > 0, "invalid.recall-unfinished"),
         (silent > 0, "invalid.recall-silent"),

@@ -59,8 +59,10 @@ impl OrderedRecall {
         let holder = scope.holder((node, records), (member, packs), true)?;
         let is_collected = holder.collection.is_some_and(|it| it.uncollected == 0);
         let completion = COMPLETIONS.get(&view, &(member, self.position))?;
-        let completed_ms =
-            completion.filter(|(_, open)| is_collected && open_calls(&holder) <= *open).map(|(time_ms, _)| time_ms);
+        let is_covered = |&(_, calls, orders): &(u64, u64, u64)| {
+            is_collected && open_calls(&holder) <= calls && holder.awaited_orders.unwrap_or(0) <= orders
+        };
+        let completed_ms = completion.filter(is_covered).map(|(time_ms, ..)| time_ms);
         Ok(HolderProgress { completed_ms, ..holder })
     }
 
@@ -310,8 +312,8 @@ impl DocumentKind for Responses<'_> {
     }
 }
 
-/// The time at which a member declared its work on a recall complete, and its [`open_calls`] then.
-pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64)> = Table::new("recall-completion");
+/// The time at which a member declared its work on a recall complete, with its [`open_calls`] and awaited orders then.
+pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64, u64)> = Table::new("recall-declaration");
 /// The newest response of each holder to each recall.
 const RECEIVED: Table<(u64, MemberId), Json<Received>> = Table::new("recall-response");
 const MIN_INTERVAL_MS: u64 = 5_000;

@@ -60,6 +60,9 @@ pub struct HolderProgress {
     /// The counted returns that it knows of: those to it, and its own until they have been taken back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub returns: Vec<CountedReturns>,
+    /// The number of its sales whose buyer has newer figures that have not reached it. Those may have a return.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub awaited_orders: Option<u64>,
     /// The time at which its figures came from another node, in Unix ms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reported_ms: Option<u64>,
@@ -164,6 +167,7 @@ impl HolderProgress {
     pub fn is_affected(&self) -> bool {
         [self.packs, self.without_serials.unwrap_or_default()] != [RecallCounts::default(); 2]
             || !self.disputed_lots.is_empty()
+            || self.awaited_orders.is_some()
             || self.patients.is_some_and(|it| it.affected > 0 || it.is_incomplete())
     }
 }

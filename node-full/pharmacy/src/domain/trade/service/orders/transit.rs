@@ -29,6 +29,8 @@ pub(crate) struct Transit {
     pub(crate) returning: u64,
     /// All returns, including those that the seller has taken back.
     pub(crate) returned: u64,
+    /// Whether the buyer has newer figures, which may have a return.
+    pub(crate) is_outdated: bool,
 }
 
 /// Lists a member's purchases and sales that may have moved these batches by count.
@@ -53,11 +55,20 @@ pub(crate) fn of_batches(
         }
         let order = Order::load(orders, head)?;
         // Packs that were sold with serials come back by count if patients have returned them.
-        let mut sent = Statement::of(orders, &orders.rows, &order, order.head.buyer)?.batches;
+        let Statement { batches: mut sent, is_outdated, .. } =
+            Statement::of(orders, &orders.rows, &order, order.head.buyer)?;
         if seller != member {
             sent.extend(Statement::of(orders, &orders.rows, &order, seller)?.batches);
         }
-        for batch in lots().filter(|(_, lot)| sent.iter().any(|it| it.sent > 0 && is_same_lot(&it.lot, lot.as_str()))) {
+        let mut moved = Vec::from_iter(sent.into_iter().filter(|it| it.sent > 0).map(|it| it.lot));
+        if is_outdated {
+            for pack in Tally::of(orders, &order)?.counted_packs() {
+                moved.extend(orders.index().lot_of(&pack)?.map(|leaf| leaf.lot.as_str().to_owned()));
+            }
+            moved.sort();
+            moved.dedup();
+        }
+        for batch in lots().filter(|(_, lot)| moved.iter().any(|it| is_same_lot(it, lot.as_str()))) {
             found.entry(order.head.id).or_default().insert(batch);
         }
     }
@@ -77,7 +88,10 @@ fn count(orders: &Orders, id: TradeId, wanted: &Batches<'_>) -> Result<Option<Tr
     let tally = Tally::of(orders, &order)?;
     let flows = sum_flows(orders, &tally)?;
     let ShippedBatches { batches, disputes, .. } = describe(orders, &order, &tally, &flows)?;
-    let mut transit = Transit { order: id, seller, outbound: 0, returning: 0, returned: 0 };
+    let progress = tally.progress(index, order.head.buyer, &|_| false)?;
+    let is_traded = |product: &ProductCode| keys.iter().any(|(key, _)| *key == product_text(product));
+    let is_outdated = tally.buyer.is_outdated && progress.keys().any(is_traded);
+    let mut transit = Transit { order: id, seller, outbound: 0, returning: 0, returned: 0, is_outdated };
     for batch in batches.iter().filter(|it| !it.has_serials) {
         let code = product_key_text(index, order.head.buyer, &batch.product)?;
         let is_wanted = keys.iter().any(|(key, lot)| *key == code && is_same_lot(&batch.lot, lot.as_str()));
