@@ -144,9 +144,10 @@ fn a_return_that_the_seller_has_not_heard_of_hides_no_shipment() {
     let [regulator, seller, buyer] = [0, 1, 2].map(|at| net.nodes[at].clone());
     let batch = format!("--product {} --lot L1", seller.product());
     seller.json(&format!("stock receive {batch} --quantity 9"));
-    buyer.json(&format!("order create --with 2 --number PO-1 --line {}=9", seller.product()));
+    buyer.json(&format!("order create --with 2 --number PO-1 --currency CNY --line {}=9@2", seller.product()));
     seller.wait_for_output("order search", "PO-1");
     seller.json(&format!("stock ship {batch} --quantity 9 --order PO-1"));
+    seller.json("order invoice PO-1 --number I-1");
     buyer.wait_for_output("order incoming", "L1");
     buyer.json(&format!("stock receive {batch} --quantity 4 --order PO-1"));
     wait_until("the seller has the receipt", || seller.json("order show PO-1")["lines"][0]["received"] == 4);
@@ -178,6 +179,12 @@ fn a_return_that_the_seller_has_not_heard_of_hides_no_shipment() {
     seller.json(&format!("stock customer-return {batch} --quantity 4 --order PO-1 --confirmed"));
     assert!(seller.output(&format!("recall complete {batch}")).contains("on their way: 5"));
     expect_in_transit(5, false);
+    let credit = "order credit PO-1 --number C-1";
+    assert!(seller.output(credit).contains("some returns may be missing"));
+    net.send_command("start 3");
+    seller.wait_for_output(credit, "Total: 8.00");
+    let batch = &serde_json::from_str::<Value>(&text(&seller, "/v1/stock/shipments?order=PO-1")).unwrap()["batches"][0];
+    assert_eq!([&batch["in_transit"], &batch["returning"]], [5, 0]);
 }
 
 #[test]

@@ -31,7 +31,7 @@ use std::{
 /// Register packs, and record what happens to packs and units.
 #[derive(Debug, Subcommand)]
 pub(crate) enum PackCommand {
-    /// Register serials of a lot.
+    /// Register serials of a lot; whole codes need `--file`.
     Register(RegisterPacksArgs),
     /// Send to another member.
     Ship {

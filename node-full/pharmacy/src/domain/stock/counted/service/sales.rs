@@ -77,8 +77,9 @@ pub fn take_back(node: &Node, origin: Booking<'_>, request: &StockSaleRequest, l
         }
         let excess = sale.counted_twice(journal.tx)? - before;
         if excess > 0 && !request.confirmed {
-            return Err(invalid::value("quantity", &excess.to_string(), "invalid.return-unannounced")
-                .extra("is_confirmable", true));
+            let cause =
+                if sale.is_outdated(journal.tx)? { "invalid.return-outdated" } else { "invalid.return-unannounced" };
+            return Err(invalid::value("quantity", &excess.to_string(), cause).extra("is_confirmable", true));
         }
         match sale.overfilled_lots(journal.tx)?.iter().find(|it| !request.confirmed && !overfilled.contains(it)) {
             Some((lot, _)) => Err(invalid::value("quantity", lot, "invalid.return-part").extra("is_confirmable", true)),

@@ -52,7 +52,8 @@ pub fn list(node: &Node, member: MemberId, name: &str) -> Result<CreditNoteList,
     let notes = invoices::read(orders, &order.head, CREDIT_NOTE)?;
     let net = invoices::net(orders, &order.head)?;
     let is_known = !order.head.sales.is_empty() && invoices::require_documents(&order, &net).is_ok();
-    let due = is_known.then(|| Credit::new(orders, &order)?.for_returns()).transpose()?;
+    let credit = is_known.then(|| Credit::new(orders, &order)).transpose()?;
+    let due = credit.filter(|it| !it.lacks_returns).map(Credit::for_returns).transpose()?;
     Ok(CreditNoteList {
         missing: notes.iter().filter(|it| it.lines.is_none()).count(),
         credit_notes: notes.into_iter().filter_map(describe).collect(),
@@ -81,6 +82,9 @@ fn document(orders: &Orders, order: &Order, new: &NewInvoice) -> Result<Value, P
     let number = invoices::checked_number(orders, order, &new.number)?;
     let credit = match new.lines.clone() {
         Some(lines) => credit.for_lines(invoices::checked_lines(orders, order, lines)?)?,
+        None if credit.lacks_returns => {
+            return Err(order.problem(Code::RequestOrderStep).because("invalid.credit-outdated"));
+        }
         None => credit.for_returns()?,
     };
     if credit.is_empty() {
@@ -105,6 +109,8 @@ struct Credit<'a> {
     /// The order's lines, in which a return counts as received until it has arrived.
     progress: Vec<OrderLine>,
     returns: BTreeMap<String, Unreturned>,
+    /// Whether the seller has taken goods back by count, and one party's newest figures have not arrived.
+    lacks_returns: bool,
     /// The returned packs that are credited, including those of this note.
     credited: PacksByProduct,
     /// The returned packs that no invoice has billed.
@@ -132,6 +138,8 @@ impl<'a> Credit<'a> {
             open,
             earlier: deduction::in_force(orders, order)?,
             progress,
+            lacks_returns: (tally.buyer.is_outdated || tally.seller.is_outdated)
+                && tally.seller.batches.iter().any(|it| it.received > 0),
             credited: credited_returns::current(orders, order, &returns)?,
             never_billed: credited_returns::stated(orders, order, credited_returns::UNBILLED)?,
             returns,

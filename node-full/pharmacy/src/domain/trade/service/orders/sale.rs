@@ -117,6 +117,11 @@ impl Sale {
         Ok(())
     }
 
+    /// Returns true if the buyer has newer figures that have not arrived.
+    pub(crate) fn is_outdated(&self, rows: &impl Readable) -> Result<bool, Problem> {
+        Ok(Tally::with_reserved(&self.orders, rows, &self.order)?.buyer.is_outdated)
+    }
+
     /// Counts the packs that are on the books of both parties.
     pub(crate) fn counted_twice(&self, rows: &impl Readable) -> Result<i64, Problem> {
         let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
