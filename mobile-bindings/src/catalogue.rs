@@ -30,7 +30,7 @@ impl Texts {
     }
 
     fn parse(table: &'static str, is_chinese: bool) -> Self {
-        Self { is_chinese, entries: table.lines().filter_map(|line| line.split_once('\t')).collect() }
+        Self { is_chinese, entries: CODES.lines().zip(table.lines()).collect() }
     }
 }
 
@@ -63,6 +63,8 @@ impl Catalogue for LocalTexts {
     }
 }
 
+/// The code of each line in the tables of texts.
+static CODES: &str = include_str!(concat!(env!("OUT_DIR"), "/codes.txt"));
 static ENGLISH: LazyLock<Texts> =
     LazyLock::new(|| Texts::parse(include_str!(concat!(env!("OUT_DIR"), "/en.tsv")), false));
 static CHINESE: LazyLock<Texts> =
