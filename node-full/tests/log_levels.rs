@@ -11,7 +11,10 @@ fn log_output(filter: &str) -> String {
     fixture.add_medicine();
     // A clean stop writes the queued lines.
     node.stop();
-    fs::read_to_string(fixture.file("log")).unwrap()
+    let log = fs::read_to_string(fixture.file("log")).unwrap();
+    // While the node stops, the engine's sync timer can find its receiver gone.
+    let is_running = |line: &&str| !(line.contains("arc_malachitebft_engine::sync") && line.contains("RecvErr"));
+    log.split_inclusive('\n').take_while(is_running).collect()
 }
 
 #[test]
