@@ -100,12 +100,7 @@ impl Printer {
             (CommandError::Local(error), true) => self.view(&error.into()).to_string(),
             (CommandError::Local(error), false) => self.render_with_file(error),
             (CommandError::Refused(problem), true) => problem.to_string(),
-            (CommandError::Refused(problem), false) => {
-                let mut lines = self.refused_lines(&ProblemDetails::read(problem));
-                let needs_hint = problem.get("is_confirmable").is_some() && !lines.iter().any(|it| it.contains("--"));
-                lines.extend(needs_hint.then(|| self.phrase("advice.confirmed", &[])));
-                lines.join("\n")
-            }
+            (CommandError::Refused(problem), false) => self.refused_lines(&ProblemDetails::read(problem)).join("\n"),
         };
         // The exit code still reports the failure if standard error is closed or full.
         let _ = writeln!(io::stderr(), "{}", if self.is_json { printable_json(&text) } else { printable(&text) });
@@ -144,6 +139,9 @@ impl Printer {
         let code = problem.code.as_str();
         if messages::render(code, &BTreeMap::new(), Language::English).next.contains("error code") {
             lines.push(self.phrase("label.error-code", &[("code", &code)]));
+        }
+        if problem.lacks_confirmation_advice() {
+            lines.push(self.phrase("advice.confirmed", &[]));
         }
         lines
     }

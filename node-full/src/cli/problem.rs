@@ -24,6 +24,8 @@ pub(super) struct ProblemDetails {
     pub(super) items: Vec<Self>,
     /// Whether a delivery was refused before any of it was booked.
     pub(super) nothing_received: bool,
+    /// Whether the request is accepted once the user confirms it.
+    is_confirmable: bool,
     /// The issues of a FHIR `OperationOutcome`, which has none of the other fields.
     issue: Vec<Issue>,
 }
@@ -37,6 +39,11 @@ impl ProblemDetails {
     /// Returns true if this is the result of an item that succeeded.
     pub(super) fn is_done(&self) -> bool {
         self.status.is_some_and(is_success)
+    }
+
+    /// Returns true if the user can confirm the request, but the texts, which the console shows too, name no option.
+    pub(super) fn lacks_confirmation_advice(&self) -> bool {
+        self.is_confirmable && !self.text().contains("`--")
     }
 
     /// Returns the scan, with its field separators as spaces.

@@ -2,7 +2,7 @@
 
 use super::{
     ordered::OrderedRecall,
-    responses::{self, COMPLETIONS},
+    responses::{self, COMPLETIONS, Completion},
     scope::Scope,
 };
 use crate::workflows::{
@@ -138,7 +138,7 @@ fn declare(
         if !request.confirmed {
             require_no_gaps(std::slice::from_ref(&own), (0, 0))?;
         }
-        let completion = (node.clock().now().0, responses::open_calls(&own), own.awaited_orders.unwrap_or(0));
+        let completion = Completion::new(node.clock().now().0, &own);
         node.db().write(caller.member, |tx| COMPLETIONS.insert(tx, &(caller.member, recall.position), &completion))?;
     }
     Ok(recall)

@@ -17,6 +17,7 @@ use medproof_basics::{
     code::Code,
     db::{Json, Readable, Table, Transaction},
     error::{NodeError, Result},
+    struct_codec,
 };
 use medproof_core::{
     hash::Digest,
@@ -59,10 +60,7 @@ impl OrderedRecall {
         let holder = scope.holder((node, records), (member, packs), true)?;
         let is_collected = holder.collection.is_some_and(|it| it.uncollected == 0);
         let completion = COMPLETIONS.get(&view, &(member, self.position))?;
-        let is_covered = |&(_, calls, orders): &(u64, u64, u64)| {
-            is_collected && open_calls(&holder) <= calls && holder.awaited_orders.unwrap_or(0) <= orders
-        };
-        let completed_ms = completion.filter(is_covered).map(|(time_ms, ..)| time_ms);
+        let completed_ms = completion.filter(|it| is_collected && it.covers(&holder)).map(|it| it.time_ms);
         Ok(HolderProgress { completed_ms, ..holder })
     }
 
@@ -162,8 +160,28 @@ fn remote_holders(node: &Node) -> Result<Vec<MemberId>> {
     Ok(possible_holders(node)?.into_iter().filter(|it| !served.contains(it)).collect())
 }
 
+/// A member's declaration that its work on a recall is complete, with the work that was still open then.
+pub(super) struct Completion {
+    time_ms: u64,
+    open_calls: u64,
+    awaited_orders: u64,
+}
+
+struct_codec!(Completion { time_ms, open_calls, awaited_orders });
+
+impl Completion {
+    pub(super) fn new(time_ms: u64, holder: &HolderProgress) -> Self {
+        Self { time_ms, open_calls: open_calls(holder), awaited_orders: holder.awaited_orders.unwrap_or(0) }
+    }
+
+    /// Returns true unless more work is open now than at the declaration.
+    fn covers(&self, holder: &HolderProgress) -> bool {
+        open_calls(holder) <= self.open_calls && holder.awaited_orders.unwrap_or(0) <= self.awaited_orders
+    }
+}
+
 /// Counts the patients whom a holder has not reached, the doses whose patient it does not know, and its disputed batches.
-pub(super) fn open_calls(holder: &HolderProgress) -> u64 {
+fn open_calls(holder: &HolderProgress) -> u64 {
     holder.patients.map_or(0, |it| {
         it.affected.saturating_sub(it.reached)
             + [it.unknown, it.without_patient, it.unidentified].into_iter().flatten().sum::<u64>()
@@ -312,8 +330,8 @@ impl DocumentKind for Responses<'_> {
     }
 }
 
-/// The time at which a member declared its work on a recall complete, with its [`open_calls`] and awaited orders then.
-pub(super) const COMPLETIONS: Table<(MemberId, u64), (u64, u64, u64)> = Table::new("recall-declaration");
+/// The declaration of each member for each recall.
+pub(super) const COMPLETIONS: Table<(MemberId, u64), Completion> = Table::new("recall-declaration");
 /// The newest response of each holder to each recall.
 const RECEIVED: Table<(u64, MemberId), Json<Received>> = Table::new("recall-response");
 const MIN_INTERVAL_MS: u64 = 5_000;

@@ -8,7 +8,7 @@ use super::{
     index::Orders,
     movement::wrong_supplier,
     product_key,
-    statement::{REFUSED, SaleReference},
+    statement::{REFUSED, SaleReference, Statement},
     tally::Tally,
 };
 use medproof_basics::db::{Readable, Transaction};
@@ -119,14 +119,12 @@ impl Sale {
 
     /// Returns true if the buyer has newer figures that have not arrived.
     pub(crate) fn is_outdated(&self, rows: &impl Readable) -> Result<bool, Problem> {
-        Ok(Tally::with_reserved(&self.orders, rows, &self.order)?.buyer.is_outdated)
+        Ok(Statement::of(&self.orders, rows, &self.order, self.buyer())?.is_outdated)
     }
 
     /// Counts the packs that are on the books of both parties.
     pub(crate) fn counted_twice(&self, rows: &impl Readable) -> Result<i64, Problem> {
-        let tally = Tally::with_reserved(&self.orders, rows, &self.order)?;
-        let progress = tally.progress(&self.orders.index(), self.order.head.buyer, &|_| true)?;
-        Ok(progress.values().map(|it| -it.counted_in_transit.min(0)).sum())
+        Tally::with_reserved(&self.orders, rows, &self.order)?.counted_twice(&self.orders.index(), self.buyer())
     }
 
     /// Like [`Self::counted_twice`], but only under the same batch number.

@@ -126,6 +126,11 @@ impl Tally {
         dispensed(index, self.packs.keys().chain(&self.returned))
     }
 
+    /// Counts the packs that are on the books of both parties.
+    pub(super) fn counted_twice(&self, index: &LedgerIndex<'_>, buyer: MemberId) -> Result<i64, Problem> {
+        Ok(self.progress(index, buyer, &|_| true)?.values().map(|it| -it.counted_in_transit.min(0)).sum())
+    }
+
     /// Returns true if a return or a counted shipment has not arrived, or a return has arrived that was never sent.
     pub(super) fn has_goods_underway(&self, index: &LedgerIndex<'_>, buyer: MemberId) -> Result<bool, Problem> {
         let mut counts = self.progress(index, buyer, &|_| true)?.into_values();

@@ -84,12 +84,12 @@ pub(super) fn describe(orders: &Orders, order: &Order) -> Result<PurchaseOrder, 
     describe_tally(orders, order, &Tally::of(orders, order)?)
 }
 
-/// Returns true if a seller that ships by count has booked less than its buyer, so that both count the same packs.
-fn has_unshipped_receipts(orders: &Orders, order: &Order, tally: &Tally) -> Result<bool, Problem> {
+/// Returns true if a seller that ships by count and its buyer both have the same packs on their books.
+fn is_counted_twice(orders: &Orders, order: &Order, tally: &Tally) -> Result<bool, Problem> {
     if tally.seller.batches.is_empty() || tally.seller.is_outdated || tally.buyer.is_outdated {
         return Ok(false);
     }
-    Ok(tally.progress(&orders.index(), order.head.buyer, &|_| true)?.values().any(|it| it.counted_in_transit < 0))
+    Ok(tally.counted_twice(&orders.index(), order.head.buyer)? > 0)
 }
 
 pub(super) fn describe_tally(orders: &Orders, order: &Order, tally: &Tally) -> Result<PurchaseOrder, Problem> {
@@ -97,9 +97,7 @@ pub(super) fn describe_tally(orders: &Orders, order: &Order, tally: &Tally) -> R
     let is_exceeded = |line: &OrderLine| line.ordered.is_some_and(|ordered| line.received + line.in_transit > ordered);
     let comparison = match order.lines() {
         None => OrderMatch::NotCompared,
-        Some(_) if lines.iter().any(is_exceeded) || has_unshipped_receipts(orders, order, tally)? => {
-            OrderMatch::Differs
-        }
+        Some(_) if lines.iter().any(is_exceeded) || is_counted_twice(orders, order, tally)? => OrderMatch::Differs,
         Some(_) => OrderMatch::Matches,
     };
     let total = order.lines().and_then(|lines| total(lines, order.currency()));
