@@ -178,6 +178,23 @@ test("a recall lists the dispensings that lost their patient", async (t) => {
   await checkScreen(page, "recall-patient-unknown");
 });
 
+test("a recall shows no 100% while a buyer's returns may be missing", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist");
+  const own = await ownProgress();
+  own.patients = { affected: 0, reached: 0 };
+  own.packs.dispensed = 0;
+  own.collection = { collected: 4, uncollected: 0, missing: 0 };
+  const json = { product: `1:${gtin}`, lot: LOT, sees_all: false, holders: [own] };
+  await page.route(/\/v1\/recalls\/progress/, (route) => route.fulfill({ json }));
+  await goTo(page, path);
+  await page.reload();
+  await shows(page, "100%");
+  own.awaited_orders = 1;
+  await page.reload();
+  await shows(page, "Returns may be missing");
+  await assertAbsent(page.getByText("100%"));
+});
+
 test("the regulator follows the recall across holders, and lifts it in two steps", async (t) => {
   const page = await openConsole(t, browser, node, "regulator");
   await shows(page, "Recall progress");

@@ -6,7 +6,7 @@ import { withDemo } from "../demo.js";
 import { assertAbsent, expect } from "../expect.js";
 import { asked, checked } from "../staff.js";
 import { supplierOf } from "../supplier.js";
-import { checkScreen, choose, click, fill, openConsole, row, scan, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
 import { gs1 } from "./hospital_setup.js";
 import { confirm } from "./people.js";
 
@@ -143,6 +143,19 @@ test("an invoice starts from the shipment if the buyer has received more", async
   await shows(page, "Shipped: 10 · Already billed: 0");
   assert.equal(await page.getByRole("dialog").getByRole("spinbutton").inputValue(), "10");
   await checkScreen(page, "unshipped-receipt");
+});
+
+test("an invoice says why it cannot be entered while the shipments do not load", async (t) => {
+  await deliver("PO-UNLOADED", "0690123400071", "A1");
+  const page = await openConsole(t, browser, node, seller);
+  await page.route("**/v1/stock/shipments?order=*", (route) => route.abort());
+  await goTo(page, "/orders/PO-UNLOADED");
+  await click(page, "Enter invoice");
+  const card = page.locator(".ant-card", { has: page.getByRole("heading", { name: "Invoices" }) });
+  await card.getByText("The node did not answer").waitFor();
+  await page.unrouteAll();
+  await card.getByRole("button", { name: "Try again" }).click();
+  await shows(page, "Shipped: 10 · Already billed: 0");
 });
 
 test("a pharmacist converts scanned boxes to their corrected pack size", async (t) => {

@@ -7,7 +7,7 @@ import { api, body, type Schema } from "../../api/client.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code, StatusTag } from "../../components/display.js";
-import { Loaded } from "../../components/error_alert.js";
+import { ErrorAlert, Loaded } from "../../components/error_alert.js";
 import { formatAmount, formatPrice, withCurrency } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { type Order, useLineNames } from "./api.js";
@@ -33,7 +33,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
   const [t, user] = [useMessages(MESSAGES), useUser()];
   const [entering, setEntering] = useState<Kind | "due">();
   const query = useQuery({ queryKey: ["invoices", order.id], queryFn: () => loadBilling(order.id) });
-  const shipments = useQuery(shipmentsQuery(order.id)).data;
+  const shipments = useQuery(shipmentsQuery(order.id));
   const net = query.data?.net ?? [];
   const missing = query.data?.missing ?? 0;
   const due = query.data?.due;
@@ -136,15 +136,19 @@ export function Invoices({ order }: { order: Order }): ReactNode {
           </p>
         </DueCreditDialog>
       )}
-      {entering && entering !== "due" && shipments && (
-        <InvoiceDialog
-          kind={entering}
-          order={order}
-          earlier={net}
-          unshipped={shipments.unshipped ?? []}
-          onClose={close}
-        />
-      )}
+      {entering &&
+        entering !== "due" &&
+        (shipments.data ? (
+          <InvoiceDialog
+            kind={entering}
+            order={order}
+            earlier={net}
+            unshipped={shipments.data.unshipped ?? []}
+            onClose={close}
+          />
+        ) : (
+          <ErrorAlert error={shipments.error} onRetry={() => void shipments.refetch()} />
+        ))}
     </Card>
   );
 }
