@@ -143,7 +143,10 @@ function Facts({ recall: { scope, state, medicine, batch, order, letter } }: { r
     [common("expiry"), batch?.expiry],
     [t("kind"), <KindTag key="kind" state={state} />],
     [t("class"), order && isRecalled(state) && className(t, order.severity)],
-    [isRecalled(state) ? t("cause") : common("reason"), order && (causeOf(order) || t("notStated"))],
+    [
+      isRecalled(state) ? t("cause") : common("reason"),
+      order && (order.cause || order.reason ? causeOf(order) : t("notStated")),
+    ],
     [t("issuer"), order?.issuer && localName(order.issuer, language)],
     [t("issued"), order && formatDate(order.timeMs)],
     [letters("reference"), printable(letter?.letter.reference ?? "")],
