@@ -5,6 +5,7 @@ use super::{
     CommandContext,
     invitation::Invitation,
     output::{CommandOutput, OutputMessage, Result},
+    peer::listen_for,
     run::RunArgs,
 };
 use clap::Args;
@@ -15,7 +16,6 @@ use medproof_basics::{
     folder::DataFolder,
     text::check_name,
 };
-use medproof_consensus::PeerAddress;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, first_anchor},
@@ -25,10 +25,7 @@ use medproof_ledger::{
 };
 use medproof_server::members::types::Role;
 use serde_json::json;
-use std::{
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
-    path::PathBuf,
-};
+use std::{net::SocketAddr, path::PathBuf};
 
 /// Add this node to a network file: as a founder, or later as a follower.
 #[derive(Debug, Args)]
@@ -205,50 +202,4 @@ impl JoinCommand {
 
 fn fingerprint(file: &NetworkConfigFile) -> error::Result<String> {
     Ok(first_anchor(&file.genesis.genesis()?)?.fingerprint())
-}
-
-/// Derives the listen address from the advertised `address`. Listens on all interfaces unless `address` is loopback,
-/// because the node may be behind a router.
-pub(super) fn listen_for(address: &str) -> error::Result<SocketAddr> {
-    let wrong = || NodeError::new(Code::CliJoinAddress).with("address", address);
-    let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<PeerAddress>().is_ok()).ok_or_else(wrong)?;
-    let is_name = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
-    let ip: IpAddr = match address.parse::<SocketAddr>().map(|address| address.ip()) {
-        Ok(ip) if ip.is_unspecified() => return Err(wrong()),
-        Ok(ip) if ip.is_loopback() => ip,
-        Ok(IpAddr::V6(_)) => Ipv6Addr::UNSPECIFIED.into(),
-        _ if host == "localhost" => Ipv4Addr::LOCALHOST.into(),
-        _ if is_name => Ipv4Addr::UNSPECIFIED.into(),
-        _ => return Err(wrong()),
-    };
-    Ok(SocketAddr::new(ip, port.parse().ok().filter(|port| *port != 0).ok_or_else(wrong)?))
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn derives_listen_address_from_advertised_address() {
-        let listen = |address| super::listen_for(address).map(|listen| listen.to_string()).ok();
-        for (address, expected) in [
-            ("east.example:7411", "0.0.0.0:7411"),
-            ("192.0.2.1:1", "0.0.0.0:1"),
-            ("[2001:db8::1]:1", "[::]:1"),
-            ("127.0.0.2:1", "127.0.0.2:1"),
-            ("localhost:1", "127.0.0.1:1"),
-        ] {
-            assert_eq!(listen(address).as_deref(), Some(expected));
-        }
-        for wrong in [
-            "east.example",
-            "east.example：7411",
-            "https://east.example:1",
-            "0.0.0.0:1",
-            "a:0",
-            ":1",
-            "a b:1",
-            "2001:db8::1",
-        ] {
-            assert_eq!(listen(wrong), None, "{wrong}");
-        }
-    }
 }

@@ -62,6 +62,7 @@ mod keys;
 mod labels;
 mod lan;
 mod leaflet;
+mod list_args;
 mod list_columns;
 mod medicine;
 mod medicine_details;

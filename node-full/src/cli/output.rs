@@ -13,6 +13,7 @@ use medproof_basics::{
 };
 use medproof_pharmacy::domain::medicines::types::links::ChangeResult;
 use medproof_server::events::types::LedgerReceipt;
+use serde::Serialize;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
@@ -144,6 +145,11 @@ impl Printer {
             lines.push(self.phrase("advice.confirmed", &[]));
         }
         lines
+    }
+
+    /// Returns the phrase of `family` that is named after a variant of one of the API's enums.
+    pub(super) fn word(&self, family: &str, variant: impl Serialize) -> String {
+        self.phrase(&format!("{family}.{}", json!(variant).as_str().unwrap_or_default()), &[])
     }
 
     /// Renders a phrase in the user's language.

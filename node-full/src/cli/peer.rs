@@ -3,7 +3,6 @@
 use super::{
     CommandContext,
     confirm::ConfirmationArgs,
-    join::listen_for,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
@@ -11,7 +10,13 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_basics::{code::Code, config::Config, error::NodeError, folder::DataFolder, keyring::to_hex};
+use medproof_basics::{
+    code::Code,
+    config::Config,
+    error::{self, NodeError},
+    folder::DataFolder,
+    keyring::to_hex,
+};
 use medproof_consensus::PeerAddress;
 use medproof_ledger::{
     chain,
@@ -24,7 +29,10 @@ use medproof_ledger::{
 use medproof_server::public::types::chain::ValidatorSetResponse;
 use medproof_store::{Store, StoreOptions};
 use serde_json::json;
-use std::path::PathBuf;
+use std::{
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
+    path::PathBuf,
+};
 
 /// Add and remove the nodes that this node connects to, without a restart.
 #[derive(Debug, Subcommand)]
@@ -184,3 +192,49 @@ fn changed(code: &str, peer: &PeerAddress) -> CommandOutput {
 }
 
 const MIN_NAME_DIGITS: usize = 8;
+
+/// Derives the listen address from the advertised `address`. Listens on all interfaces unless `address` is loopback,
+/// because the node may be behind a router.
+pub(super) fn listen_for(address: &str) -> error::Result<SocketAddr> {
+    let wrong = || NodeError::new(Code::CliJoinAddress).with("address", address);
+    let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<PeerAddress>().is_ok()).ok_or_else(wrong)?;
+    let is_name = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
+    let ip: IpAddr = match address.parse::<SocketAddr>().map(|address| address.ip()) {
+        Ok(ip) if ip.is_unspecified() => return Err(wrong()),
+        Ok(ip) if ip.is_loopback() => ip,
+        Ok(IpAddr::V6(_)) => Ipv6Addr::UNSPECIFIED.into(),
+        _ if host == "localhost" => Ipv4Addr::LOCALHOST.into(),
+        _ if is_name => Ipv4Addr::UNSPECIFIED.into(),
+        _ => return Err(wrong()),
+    };
+    Ok(SocketAddr::new(ip, port.parse().ok().filter(|port| *port != 0).ok_or_else(wrong)?))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn derives_listen_address_from_advertised_address() {
+        let listen = |address| super::listen_for(address).map(|listen| listen.to_string()).ok();
+        for (address, expected) in [
+            ("east.example:7411", "0.0.0.0:7411"),
+            ("192.0.2.1:1", "0.0.0.0:1"),
+            ("[2001:db8::1]:1", "[::]:1"),
+            ("127.0.0.2:1", "127.0.0.2:1"),
+            ("localhost:1", "127.0.0.1:1"),
+        ] {
+            assert_eq!(listen(address).as_deref(), Some(expected));
+        }
+        for wrong in [
+            "east.example",
+            "east.example：7411",
+            "https://east.example:1",
+            "0.0.0.0:1",
+            "a:0",
+            ":1",
+            "a b:1",
+            "2001:db8::1",
+        ] {
+            assert_eq!(listen(wrong), None, "{wrong}");
+        }
+    }
+}

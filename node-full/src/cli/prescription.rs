@@ -6,7 +6,6 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock::QuantityArgs,
-    stock_reports::word,
     table::table,
 };
 use clap::{ArgGroup, Args, Subcommand};
@@ -185,7 +184,7 @@ fn cells(context: &CommandContext, line: PrescriptionLine) -> [String; 8] {
     } else if line.is_typed && line.state == LineState::NotOrdered {
         output.phrase("prescription-state.void", &[])
     } else {
-        word(output, "prescription-state", line.state)
+        output.word("prescription-state", line.state)
     };
     let is_chinese = output.language() == Language::Chinese;
     let remarks = line.remarks.into_iter().map(|it| if is_chinese { it.text_zh } else { it.text_en });

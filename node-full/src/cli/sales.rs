@@ -3,10 +3,10 @@
 use super::{
     CommandContext, export,
     labels::DisplayNameResolver,
+    list_args::{PageArgs, PeriodArgs},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     progress,
-    stock_reports::{PageArgs, PeriodArgs, word},
     stock_value::money,
     table::{local_time_ms, table},
 };
@@ -87,7 +87,7 @@ impl SalesCommand {
 fn sale_cells(output: &Printer, line: SaleLine) -> [String; 8] {
     [
         local_time_ms(line.time_ms),
-        word(output, "sale", line.kind),
+        output.word("sale", line.kind),
         line.name,
         line.lot,
         line.code.unwrap_or_default(),
@@ -114,7 +114,7 @@ fn comparison_lines(context: &CommandContext, comparison: TraceCodeComparison) -
             finding.sheets.get(at).map_or_else(|| row.to_string(), |sheet| format!("{sheet}!{row}"))
         };
         [
-            word(output, "trace-finding", finding.kind),
+            output.word("trace-finding", finding.kind),
             finding.code.unwrap_or_default(),
             name.unwrap_or_default(),
             output.list(&finding.rows.iter().enumerate().map(place).collect::<Vec<_>>()),

@@ -5,6 +5,7 @@ use super::{
     confirm::ConfirmationArgs,
     corrections::LateArgs,
     dispensing,
+    list_args::present,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
     stock_holds::HoldCommand,
@@ -393,9 +394,4 @@ fn wards(output: &Printer, node: &NodeClient, add: Option<String>) -> Result<Com
     let WardList { wards } = typed(&response)?;
     let rows = wards.into_iter().map(|ward| [ward.name, ward.site.to_string()]);
     Ok(CommandOutput::lines(table(output, "columns.wards", rows), response))
-}
-
-/// Returns the query parameters that have a value.
-pub(super) fn present<'a, const N: usize>(parameters: [(&'a str, &'a Option<String>); N]) -> Vec<(&'a str, &'a str)> {
-    parameters.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?))).collect()
 }

@@ -3,9 +3,9 @@
 use super::{
     CommandContext,
     fhir_cells::patient_label,
+    list_args::PeriodArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
-    stock_reports::{PeriodArgs, word},
     stock_tables::Locations,
     table::table,
 };
@@ -91,7 +91,7 @@ pub(super) fn origin_cells(context: &CommandContext, entry: &CardEntry) -> [Stri
     [
         entry
             .reversal
-            .map_or_else(|| word(output, "flow", entry.kind.replace('_', "-")), |kind| word(output, "flow", kind)),
+            .map_or_else(|| output.word("flow", entry.kind.replace('_', "-")), |kind| output.word("flow", kind)),
         signatures(entry.staff.as_ref(), entry.countersigner.as_ref()),
         if ["shortfall", "count-explained"].contains(&document.as_str()) {
             output.phrase(&format!("entry.{document}"), &[])

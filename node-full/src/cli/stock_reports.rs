@@ -3,22 +3,20 @@
 use super::{
     CommandContext,
     labels::DisplayNameResolver,
+    list_args::{PageArgs, PeriodArgs},
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Printer, Result},
-    stock::present,
+    output::{CommandOutput, Result},
     stock_tables::Locations,
     stock_views,
     table::{local_time_ms, table},
 };
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use medproof_pharmacy::domain::{medicines::types::BilingualNames, stock::inventory::types::quarantine::StockHold};
 use medproof_server::inventory::types::{
     NewReorderLevel, ReorderLevel, ReorderLevels,
     balance::{BalanceFigures, BalanceRow, StockBalance},
     quarantine::{HeldPack, Hold, QuarantineList},
 };
-use serde::Serialize;
-use serde_json::json;
 use std::collections::BTreeMap;
 
 /// Reports on the member's stock.
@@ -50,28 +48,6 @@ pub(crate) enum StockReportCommand {
     },
 }
 
-/// The days of a report.
-#[derive(Debug, Args)]
-pub(crate) struct PeriodArgs {
-    /// The first day, YYYY-MM-DD; defaults to the start of the month.
-    #[arg(long, value_name = "DAY")]
-    from: Option<String>,
-    /// The last day, YYYY-MM-DD; defaults to today.
-    #[arg(long, value_name = "DAY")]
-    to: Option<String>,
-}
-
-/// The part of a long list to show.
-#[derive(Debug, Args)]
-pub(crate) struct PageArgs {
-    /// Skip this many rows.
-    #[arg(long, default_value = "0", value_name = "ROWS")]
-    offset: usize,
-    /// Show at most this many rows, up to 10,000.
-    #[arg(long, default_value = "1000", value_name = "ROWS")]
-    most: usize,
-}
-
 impl StockReportCommand {
     pub(crate) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         match self {
@@ -87,37 +63,6 @@ impl StockReportCommand {
             }
         }
     }
-}
-
-impl PeriodArgs {
-    /// Returns the query parameters.
-    pub(super) fn query(&self) -> Vec<(&str, &str)> {
-        present([("from", &self.from), ("to", &self.to)])
-    }
-}
-
-impl PageArgs {
-    /// Requests this page of the list at `path`.
-    pub(super) fn get(&self, node: &NodeClient, path: &str, query: &[(&str, &str)]) -> Result<serde_json::Value> {
-        let (offset, most) = (self.offset.to_string(), self.most.to_string());
-        node.get(path, &[query, &[("offset", offset.as_str()), ("most", most.as_str())]].concat())
-    }
-
-    /// Returns a line that says how to see the rest, if this page does not reach the end of the list.
-    pub(super) fn rest(&self, output: &Printer, total: usize) -> Option<String> {
-        let next = self.offset.saturating_add(self.most);
-        (next < total).then(|| output.phrase("stock-report.more", &[("count", &total), ("offset", &next)]))
-    }
-
-    /// Returns a line that says how to see the next page of a list of unknown length.
-    pub(super) fn more(&self, output: &Printer) -> String {
-        output.phrase("note.next-page", &[("offset", &self.offset.saturating_add(self.most))])
-    }
-}
-
-/// Returns the phrase of `family` that is named after a variant of one of the API's enums.
-pub(super) fn word(output: &Printer, family: &str, variant: impl Serialize) -> String {
-    output.phrase(&format!("{family}.{}", json!(variant).as_str().unwrap_or_default()), &[])
 }
 
 fn balance(
@@ -181,10 +126,10 @@ fn quarantine(context: &CommandContext, node: &NodeClient, page: &PageArgs) -> R
             pack.serial.clone(),
             pack.sscc.clone().unwrap_or_default(),
             if pack.standing == "held" { locations.of(pack.ward) } else { output.phrase("stock-report.transit", &[]) },
-            each(&|hold| word(output, "hold-reason", hold.reason)),
+            each(&|hold| output.word("hold-reason", hold.reason)),
             each(&|hold| hold.since.clone()),
-            each(&|hold| word(output, "hold-release", hold.released_by)),
-            word(output, "hold-next", pack.next),
+            each(&|hold| output.word("hold-release", hold.released_by)),
+            output.word("hold-next", pack.next),
         ]
     };
     let mut lines = table(output, "stock-report.quarantine", list.packs.iter().map(row));
@@ -198,7 +143,7 @@ fn quarantine(context: &CommandContext, node: &NodeClient, page: &PageArgs) -> R
             hold.lot.clone().unwrap_or_else(all),
             hold.site.map_or_else(all, |site| locations.name(site)),
             hold.quantity.as_ref().map_or_else(all, |quantity| quantity.text(output.language()).to_owned()),
-            word(output, "hold-reason", hold.reason),
+            output.word("hold-reason", hold.reason),
             local_time_ms(hold.time_ms),
             hold.note.clone().unwrap_or_default(),
         ]

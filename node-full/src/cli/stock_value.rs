@@ -3,9 +3,9 @@
 use super::{
     CommandContext,
     labels::DisplayNameResolver,
+    list_args::{PageArgs, PeriodArgs},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
-    stock_reports::{PageArgs, PeriodArgs},
     table::{local_time_ms, table},
 };
 use clap::{ArgGroup, Subcommand};

@@ -3,11 +3,10 @@
 use super::{
     CommandContext,
     corrections::{ConvertArgs, CorrectDispensingArgs, ReverseEntryArgs},
+    list_args::{PageArgs, present},
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result},
-    stock::present,
     stock_register::{DiscardArgs, RegisterArgs, origin_cells},
-    stock_reports::PageArgs,
     stock_tables::Locations,
     table::{local_time_ms, table},
 };

@@ -3,10 +3,10 @@
 use super::{
     CommandContext,
     confirm::ConfirmationArgs,
+    list_args::PageArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Printer, Result, item_text},
     serials::{self, CodeInputArgs},
-    stock_reports::{PageArgs, word},
     stock_tables::Locations,
     table::{local_time_ms, table},
 };
@@ -179,7 +179,7 @@ fn list(output: &Printer, node: &NodeClient, page: &PageArgs) -> Result<CommandO
         [
             stocktake.number.to_string(),
             location(output, stocktake),
-            word(output, "stocktake-status", stocktake.status),
+            output.word("stocktake-status", stocktake.status),
             local_time_ms(stocktake.started.time_ms),
             stocktake.started.by.clone(),
             decision.map(|step| step.by.clone()).unwrap_or_default(),
@@ -204,7 +204,7 @@ fn report(context: &CommandContext, node: &NodeClient, view: Value, page: Option
     };
     let row = |difference: &Difference| {
         let key = format!("stocktake-difference.{}", json!(difference.kind).as_str().unwrap_or_default());
-        let outcome = difference.outcome.map(|outcome| word(output, "stocktake-outcome", outcome));
+        let outcome = difference.outcome.map(|outcome| output.word("stocktake-outcome", outcome));
         [
             output.phrase(&key, &[("location", &locations.of(difference.booked_ward))]),
             difference.name.clone(),
@@ -243,7 +243,7 @@ fn report(context: &CommandContext, node: &NodeClient, view: Value, page: Option
 
 /// Returns a stocktake's title, and a line for each step taken.
 fn heading(output: &Printer, stocktake: &Stocktake) -> Vec<String> {
-    let (place, status) = (location(output, stocktake), word(output, "stocktake-status", stocktake.status));
+    let (place, status) = (location(output, stocktake), output.word("stocktake-status", stocktake.status));
     let title =
         output.phrase("stocktake.title", &[("number", &stocktake.number), ("location", &place), ("status", &status)]);
     let steps = [

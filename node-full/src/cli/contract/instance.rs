@@ -3,9 +3,9 @@
 use super::{
     super::{
         CommandContext,
+        list_args::PageArgs,
         node_client::{NodeClient, typed},
         output::{CommandOutput, Printer, Result},
-        stock_reports::PageArgs,
     },
     CONTRACTS_PATH, code, report,
     settings::SettingArgs,

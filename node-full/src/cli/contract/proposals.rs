@@ -7,7 +7,6 @@ use super::{
         node_client::{NodeClient, typed},
         order::supplier_label,
         output::{CommandOutput, Printer, Result},
-        stock_reports::word,
         table::{local_time_ms, table},
     },
     report,
@@ -23,7 +22,7 @@ pub(super) fn list(context: &CommandContext, node: &NodeClient) -> Result<Comman
     let row = |proposal: ContractProposal| {
         let action = match &proposal.order {
             Some(order) => order_text(output, &labels, order),
-            None => word(output, "contract-action", proposal.action),
+            None => output.word("contract-action", proposal.action),
         };
         let reason = proposal.text.get(output.language()).to_owned();
         [proposal.number.to_string(), local_time_ms(proposal.time_ms), proposal.contract, action, reason]

@@ -6,7 +6,6 @@ use super::{
         labels::DisplayNameResolver,
         node_client::typed,
         output::{CommandOutput, Printer, Result},
-        stock_reports::word,
         table::{local_time_ms, table},
     },
     settings,
@@ -22,7 +21,7 @@ pub(super) fn list(context: &CommandContext, view: Value) -> Result<CommandOutpu
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let row = |contract: &Contract| {
         let [name, title, place] = names(output, &contract.code);
-        let status = word(output, "contract-status", contract.status);
+        let status = output.word("contract-status", contract.status);
         [contract.id.clone(), name, title, place, status, labels.member(contract.owner)]
     };
     let shared = others.iter().filter(|contract| contract.is_shared);
@@ -36,7 +35,7 @@ pub(super) fn list(context: &CommandContext, view: Value) -> Result<CommandOutpu
 pub(super) fn contract(context: &CommandContext, contract: &Contract) -> Vec<String> {
     let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let ([name, title, place], status) =
-        (names(output, &contract.code), word(output, "contract-status", contract.status));
+        (names(output, &contract.code), output.word("contract-status", contract.status));
     let mut lines =
         vec![output.phrase("contract.heading", &[("id", &contract.id), ("title", &title), ("status", &status)])];
     let manifest = contract.code.manifest.as_ref();
@@ -81,7 +80,7 @@ pub(super) fn activity(context: &CommandContext, entries: &[ActivityEntry]) -> V
         let kind = if is_unsent_order(entry) {
             output.phrase("contract-activity.saved", &[])
         } else {
-            word(output, "contract-activity", entry.kind)
+            output.word("contract-activity", entry.kind)
         };
         [local_time_ms(entry.time_ms), labels.member(entry.member), kind, activity_text(output, entry)]
     };

@@ -2,10 +2,10 @@
 
 use super::{
     likeness::Medicine,
-    objections::{Cause, Prohibition},
+    objections::Prohibition,
     orders::{Line, Order, Orders},
     remainder::rounded,
-    types::{CheckResult, LineState},
+    types::{Cause, CheckResult, LineState},
     validity::Validity,
 };
 use crate::domain::{medicines::service::pack_contents, settings::PharmacySettings};

@@ -1,9 +1,9 @@
 //! Lists a patient's prescriptions with what is left of each.
 
 use super::{
-    objections::{Cause, Prohibition},
+    objections::Prohibition,
     orders::{Line, Order, Orders},
-    types::{LineRemark, LineState, PrescribedCode, PrescriptionLine, PrescriptionList},
+    types::{Cause, LineRemark, LineState, PrescribedCode, PrescriptionLine, PrescriptionList},
     validity::Validity,
 };
 use crate::domain::settings;

@@ -5,8 +5,7 @@
 use super::{
     codes, equivalence,
     likeness::{self, Medicine},
-    objections::Cause,
-    types::CodeMapping,
+    types::{Cause, CodeMapping},
 };
 use crate::domain::medicines::{
     service::{is_whole_pack, links, own},

@@ -3,13 +3,10 @@
 use super::{
     likeness::Medicine,
     orders::{Line, Order, Orders},
-    types::LineState,
+    types::{Cause, LineState},
 };
 use medproof_basics::error::Result;
 use medproof_records::ATC;
-
-/// The key of a phrase, and the text for its `{value}`.
-pub(crate) type Cause = (&'static str, String);
 
 /// The way in which a prohibition bears on a medicine.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

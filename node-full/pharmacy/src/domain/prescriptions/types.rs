@@ -4,6 +4,9 @@ use crate::domain::medicines::types::quantity::RequestedQuantity;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// The key of a phrase, and the text for its `{value}`.
+pub(crate) type Cause = (&'static str, String);
+
 /// A prescription that is typed in from paper.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

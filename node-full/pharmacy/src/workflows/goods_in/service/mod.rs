@@ -144,7 +144,7 @@ fn unnamed_orders(node: &Node, member: MemberId, delivery: &NewDelivery, plan: &
         items.extend(line.goods.as_ref().and_then(line::Goods::pack).map(CanonicalItem::Pack));
         items.extend(line.unit.map_or(Ok(None), |sscc| index.unit(sscc))?.map(CanonicalItem::Unit));
     }
-    orders::unordered::open_orders(node, member, items)
+    orders::suggest_for_shipped(node, member, items)
 }
 
 /// Receives every line of a delivery.

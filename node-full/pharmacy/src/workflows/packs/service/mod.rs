@@ -23,7 +23,7 @@ use crate::domain::{
         notes::MovementNote,
     },
     trade::service::{
-        orders::{movement::OrderCheck, unordered},
+        orders::{movement::OrderCheck, suggest_for_shipped},
         returns,
     },
 };
@@ -141,7 +141,7 @@ pub fn order_warning(node: &Node, member: MemberId, kind: EventKind, done: &Acti
     }
     let act = history::act_at(&LedgerIndex::new(&node.view()), receipt.index).ok()?;
     let warning = if kind == number::SHIP { Warning::ShippedWithoutOrder } else { Warning::OpenOrder };
-    (!unordered::open_orders(node, member, items::affected_by(&act)).ok()?.is_empty()).then_some(warning)
+    (!suggest_for_shipped(node, member, items::affected_by(&act)).ok()?.is_empty()).then_some(warning)
 }
 
 /// Returns the reason why the action would refuse one pack, and raises its alert. Sends nothing.

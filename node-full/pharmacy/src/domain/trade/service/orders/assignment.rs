@@ -4,9 +4,9 @@
 use super::{
     compare::{Allowance, Direction},
     document::checked_text,
+    index::mark_open,
     invoices,
     movement_reader::MovementReader,
-    open,
     receipts::Purchase,
     store::{self, ASSIGNED, AssignedPacks, Booking, ReceivedPacks},
     tally::Tally,
@@ -57,7 +57,7 @@ impl Purchase {
             let lines = || view::lines(&orders.index(), order, &Tally::with_reserved(orders, tx, order)?);
             let before = lines()?;
             let booking = Booking { is_return: true, is_correction: true, ..self.assignment(&assigned) };
-            open::mark(tx, &order.head, self.book(tx, &Digest::ZERO, &booking)?)?;
+            mark_open(tx, &order.head, self.book(tx, &Digest::ZERO, &booking)?)?;
             self.require_unbilled(&before, &lines()?)?;
         }
         Ok(assigned.len())

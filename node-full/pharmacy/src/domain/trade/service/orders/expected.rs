@@ -1,12 +1,21 @@
 //! The purchases from which a member still expects goods.
 
-use super::{Order, index::Orders, open, product_key, tally::Tally, view};
+use super::{
+    Order, index::Orders, movement_reader::MovementReader, open, product_key, tally::Tally, unordered::has_order, view,
+};
 use crate::domain::trade::types::orders::{OrderLine, PurchaseOrder, Supplier};
 use medproof_basics::search::spelling::spellings;
-use medproof_core::identity::{MemberId, ProductCode};
-use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::{names::product_text, problem::Problem};
-use std::collections::BTreeSet;
+use medproof_core::{
+    identity::{MemberId, ProductCode},
+    log::LeafIndex,
+};
+use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node};
+use medproof_platform::{
+    api::{names::product_text, problem::Problem},
+    history,
+};
+use medproof_rules::body::Act;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the numbers of the member's overdue purchases, oldest first. Must not be called inside a transaction.
 pub fn overdue(node: &Node, member: MemberId) -> Result<Vec<String>, Problem> {
@@ -30,8 +39,40 @@ pub fn suggest(
     expecting(node, orders, [member; 2], products, is_supplier)
 }
 
+/// Returns the numbers of the member's open orders that expect `items`, as far as those were last shipped without an
+/// order. Must not be called inside a transaction.
+pub(crate) fn suggest_for_shipped(
+    node: &Node,
+    member: MemberId,
+    items: Vec<CanonicalItem>,
+) -> Result<Vec<String>, Problem> {
+    let orders = &Orders::read(node)?;
+    if items.is_empty() || orders.newest(member, None).next().transpose()?.is_none() {
+        return Ok(Vec::new());
+    }
+    let index = &orders.index();
+    let mut reader = MovementReader::new(index);
+    let mut shipped = BTreeMap::<_, Vec<_>>::new();
+    for item in items {
+        let last = history::last_journey(index, &item.path(&index.paths()), LeafIndex(u64::MAX))?;
+        last.into_iter().for_each(|(at, _)| shipped.entry(at).or_default().push(item.clone()));
+    }
+    let mut found = Vec::new();
+    for (at, items) in shipped {
+        let shipment = reader.event(at)?;
+        let Act::Ship(ship) = &shipment.body.act else { continue };
+        if !has_order(orders, ship.trade)? {
+            let products = BTreeSet::from_iter(history::packs_at(index, items, at)?.into_iter().map(|it| it.product));
+            let parties = [member, ship.consignee];
+            let is_seller = |order: &Order| Ok(order.head.seller == Some(shipment.member));
+            found.extend(expecting(node, orders, parties, &Vec::from_iter(products), is_seller)?);
+        }
+    }
+    Ok(found)
+}
+
 /// Like [`suggest`], for the purchases of `buyer` that `member` is a party to.
-pub(super) fn expecting(
+fn expecting(
     node: &Node,
     orders: &Orders,
     [member, buyer]: [MemberId; 2],

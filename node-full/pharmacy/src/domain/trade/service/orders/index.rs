@@ -2,7 +2,6 @@
 
 use super::{
     document::OrderDocument,
-    open,
     store::{ASSIGNED, Booking, OUTSIDE_ORDERS, OutsideOrder, REASSIGNMENTS},
 };
 use crate::domain::trade::service::{parties, parties::KINDS};
@@ -17,7 +16,7 @@ use medproof_core::{
     event::Event,
     hash::{Digest, sha256},
     header::UnixMillis,
-    identity::{Day, MemberId},
+    identity::{Day, MemberId, PackId},
     log::LeafIndex,
 };
 use medproof_ledger::{documents, index::LedgerIndex, items::affected_by, node::Node};
@@ -28,6 +27,7 @@ use medproof_platform::{
 use medproof_rules::body::{Act, Receive, TradeId, TradeStep, number};
 use serde::Deserialize;
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// The orders and the ledger at one moment.
 pub(crate) struct Orders {
@@ -193,7 +193,7 @@ impl Projection for OrderIndex {
             return add_receipt(tx, index, position, &event);
         }
         RETURNS.insert(tx, &(event.head().member, position), &())?;
-        open::reopen_for_return(tx, index, position, &event)
+        reopen_for_return(tx, index, position, &event)
     }
 }
 
@@ -236,7 +236,7 @@ pub(super) fn document_arrived(
         MISSING.remove(tx, &(party, position))?;
         let Some(head) = order_of(tx, id)? else { continue };
         if parties::is_statement(id) {
-            open::mark(tx, &head, Digest(id.0))?;
+            mark_open(tx, &head, Digest(id.0))?;
             FLOW_CHANGES.insert(tx, &(head.id, None), &Digest(id.0))?;
             note_assigned(tx, &head, position, documents::read(tx, commitment)?)?;
         }
@@ -269,7 +269,7 @@ fn note_if_missing(tx: &Transaction<'_>, position: LeafIndex, event: &Event) -> 
 /// Adds what an earlier release has stored: outside orders, and returns that may have reopened any order.
 fn backfill(tx: &Transaction<'_>) -> Result {
     OUTSIDE_ORDERS.all(tx).try_for_each(|row| row.and_then(|(id, order)| add_outside(tx, id, &order)))?;
-    HEADS.all(tx).keys().try_for_each(|id| open::mark(tx, &head(tx, id?)?, Digest::ZERO))
+    HEADS.all(tx).keys().try_for_each(|id| mark_open(tx, &head(tx, id?)?, Digest::ZERO))
 }
 
 /// Finds an order by the ID of one of its steps, or the member's purchases and sales with a number.
@@ -359,13 +359,33 @@ fn add_head(tx: &Transaction<'_>, id: TradeId, stored: &StoredHead) -> Result<Or
     ORDER_OF_STEP.insert(tx, &id, &id)?;
     let head = head(tx, id)?;
     head.parties().try_for_each(|party| BY_MEMBER.insert(tx, &(party, head.time_ms, id), &()))?;
-    open::mark(tx, &head, Digest::ZERO)?;
+    mark_open(tx, &head, Digest::ZERO)?;
     Ok(head)
 }
 
 fn add_number(tx: &Transaction<'_>, head: &OrderHead, document: &OrderDocument) -> Result {
     let number = head.number(document).to_uppercase();
     head.parties().try_for_each(|party| BY_NUMBER.insert(tx, &(party, sha256(number.as_bytes()), head.id), &number))
+}
+
+/// Marks an order as possibly open. Each cause adds its own mark, so that a list cannot remove one that it has not seen.
+pub(super) fn mark_open(tx: &Transaction<'_>, head: &OrderHead, cause: Digest) -> Result {
+    head.parties().try_for_each(|party| OPEN_MARKS.insert(tx, &(party, head.time_ms, head.id, cause), &()))
+}
+
+/// Marks the closed orders whose packs `event` returns or takes back.
+fn reopen_for_return(tx: &Transaction<'_>, index: &LedgerIndex<'_>, position: LeafIndex, event: &Event) -> Result {
+    let buyer = event.head().member;
+    if CLOSED_PACKS.under(tx, &buyer).first()?.is_none() {
+        return Ok(());
+    }
+    let mut ids = BTreeSet::new();
+    for pack in history::packs_at(index, affected_by(&history::act_of(event)?), position)? {
+        for key in CLOSED_PACKS.under(tx, &(buyer, pack)).keys() {
+            ids.insert(key?.2);
+        }
+    }
+    ids.into_iter().try_for_each(|id| mark_open(tx, &head(tx, id)?, event.head().id()))
 }
 
 /// The scope in which the index and the outside orders change.
@@ -385,6 +405,12 @@ const BY_MEMBER: Table<(MemberId, u64, TradeId), ()> = Table::new("order-by-memb
 
 /// Each member's order numbers in upper case, by their digests.
 const BY_NUMBER: Table<(MemberId, Digest, TradeId), String> = Table::new("order-by-number");
+
+/// The marks of the orders that may be open, by party, the order's time and ID, and cause.
+pub(super) const OPEN_MARKS: Table<(MemberId, u64, TradeId, Digest), ()> = Table::new("order-open");
+
+/// The packs of closed orders, by buyer.
+pub(super) const CLOSED_PACKS: Table<(MemberId, PackId, TradeId), ()> = Table::new("order-closed-pack");
 
 /// The log indexes of returns and take-backs, by sender.
 pub(super) const RETURNS: Table<(MemberId, LeafIndex), ()> = Table::new("order-return");

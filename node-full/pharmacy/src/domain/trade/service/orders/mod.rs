@@ -46,7 +46,7 @@ use crate::domain::trade::{
 pub(crate) use document::amount;
 pub use document::checked_text;
 use document::{OrderDocument, text_field};
-pub(crate) use expected::is_same_name;
+pub(crate) use expected::{is_same_name, suggest_for_shipped};
 pub use expected::{overdue, suggest};
 use index::{OrderHead, cancellation_id};
 use medproof_basics::{

@@ -9,8 +9,8 @@ use super::{
     expected::has_name,
     find,
     flows::held_twice,
-    index::Orders,
-    open, product_key, statement,
+    index::{Orders, mark_open},
+    product_key, statement,
     store::{self, BOOKINGS, Booking, RecordedPacks},
     tally::{Tally, dispensed},
 };
@@ -350,7 +350,7 @@ impl Purchase {
     /// Books returned goods, once per `request`.
     pub(crate) fn book_return(&self, tx: &Transaction<'_>, request: &Digest, goods: Goods<'_>) -> Result<(), Problem> {
         let request = self.book(tx, request, &Booking { is_return: true, ..self.booking(goods) })?;
-        Ok(open::mark(tx, &self.order.head, request)?)
+        Ok(mark_open(tx, &self.order.head, request)?)
     }
 
     /// Books back goods whose return never happened.
@@ -373,7 +373,7 @@ impl Purchase {
         }
         self.require_within(&self.returnable(tx)?, &goods)?;
         let booking = Booking { is_return: true, is_correction: true, ..self.booking(&goods) };
-        Ok(open::mark(tx, &self.order.head, self.book(tx, &Digest::ZERO, &booking)?)?)
+        Ok(mark_open(tx, &self.order.head, self.book(tx, &Digest::ZERO, &booking)?)?)
     }
 
     /// Like [`Self::book_correction`], for counted goods that no new journal entry tells the seller about.

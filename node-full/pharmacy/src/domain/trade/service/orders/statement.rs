@@ -6,7 +6,7 @@
 use super::{
     Order,
     index::{self, OrderHead, Orders},
-    open, product_key,
+    product_key,
     store::{self, Booking},
 };
 use crate::domain::trade::service::{self as trade, parties};
@@ -212,7 +212,7 @@ pub(super) fn queue(tx: &Transaction<'_>, head: &OrderHead, party: MemberId) -> 
         return Ok(());
     }
     let request = Digest(keyring::random()?);
-    open::mark(tx, head, request)?;
+    index::mark_open(tx, head, request)?;
     index::FLOW_CHANGES.insert(tx, &(head.id, Some(party)), &request)?;
     StatementDelivery::PENDING.insert(tx, &(party, head.id), &request)
 }

@@ -1,8 +1,7 @@
-//! Finds the orders of a shipment that named none: those that it was received on, those that the buyer has put its receipt
-//! on afterwards, and those that it may be meant for.
+//! Finds the orders of a shipment that named none: those that it was received on, and those that the buyer has put its
+//! receipt on afterwards.
 
 use super::{
-    Order, expected,
     index::{OrderHead, Orders},
     movement_reader::{LoggedEvent, MovementReader},
     statement::Statement,
@@ -13,10 +12,7 @@ use medproof_core::{
     identity::{MemberId, PackId, ProductCode},
     log::LeafIndex,
 };
-use medproof_ledger::{
-    items::{CanonicalItem, affected_by},
-    node::Node,
-};
+use medproof_ledger::items::{CanonicalItem, affected_by};
 use medproof_platform::{api::problem::Problem, history};
 use medproof_rules::body::{Act, EventBody, TradeId};
 use std::{
@@ -142,35 +138,7 @@ pub(super) fn assignable(
     Ok(packs)
 }
 
-/// Returns the numbers of the member's open orders that expect `items`, as far as those were last shipped without an
-/// order. Must not be called inside a transaction.
-pub(crate) fn open_orders(node: &Node, member: MemberId, items: Vec<CanonicalItem>) -> Result<Vec<String>, Problem> {
-    let orders = &Orders::read(node)?;
-    if items.is_empty() || orders.newest(member, None).next().transpose()?.is_none() {
-        return Ok(Vec::new());
-    }
-    let index = &orders.index();
-    let mut reader = MovementReader::new(index);
-    let mut shipped = BTreeMap::<_, Vec<_>>::new();
-    for item in items {
-        let last = history::last_journey(index, &item.path(&index.paths()), LeafIndex(u64::MAX))?;
-        last.into_iter().for_each(|(at, _)| shipped.entry(at).or_default().push(item.clone()));
-    }
-    let mut found = Vec::new();
-    for (at, items) in shipped {
-        let shipment = reader.event(at)?;
-        let Act::Ship(ship) = &shipment.body.act else { continue };
-        if !has_order(orders, ship.trade)? {
-            let products = BTreeSet::from_iter(history::packs_at(index, items, at)?.into_iter().map(|it| it.product));
-            let parties = [member, ship.consignee];
-            let is_seller = |order: &Order| Ok(order.head.seller == Some(shipment.member));
-            found.extend(expected::expecting(node, orders, parties, &Vec::from_iter(products), is_seller)?);
-        }
-    }
-    Ok(found)
-}
-
 /// Returns true if a movement's trade step belongs to an order. A despatch advice can stand alone.
-fn has_order(orders: &Orders, step: Option<TradeId>) -> Result<bool, Problem> {
+pub(super) fn has_order(orders: &Orders, step: Option<TradeId>) -> Result<bool, Problem> {
     Ok(step.map_or(Ok(None), |step| orders.id_of(step))?.is_some())
 }
