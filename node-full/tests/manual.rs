@@ -26,7 +26,7 @@ const SKIPPED_PREFIXES: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
 /// Setup steps that the manual describes only in prose, as (command prefix, shell code). The shell code runs before the
 /// first command that starts with the prefix.
-const SETUP_STEPS: [(&str, &str); 17] = [
+const SETUP_STEPS: [(&str, &str); 18] = [
     ("medproof --data D order create", "catch_up D B"),
     (
         "medproof --data C pack ship",
@@ -34,6 +34,13 @@ const SETUP_STEPS: [(&str, &str); 17] = [
     ),
     ("medproof --data C pack receive", "catch_up C B"),
     ("medproof --data D pack receive", "catch_up D C"),
+    (
+        "medproof --data D query",
+        // A busy node answers a dispensing while it is still in the outbox.
+        "for _ in {1..300}; do
+    medproof --data D query '(01)09504000059101(21)A1' --purpose holder &> said && break; sleep 0.2
+done",
+    ),
     ("medproof --data A join", r#"read a b c d e <<< "$FREE_PORTS""#),
     ("medproof --data A status", "for _ in {1..300}; do medproof --data A status > said && break; sleep 0.2; done"),
     (
