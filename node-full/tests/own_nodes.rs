@@ -134,7 +134,7 @@ fn a_counted_return_is_on_its_way_although_the_seller_has_not_heard_of_it() {
     assert!(seller.output(&format!("recall complete {batch}")).contains("on their way back"));
     assert!(seller.output(&format!("recall complete {batch} --confirmed")).contains("declared"));
     net.send_command("start 3");
-    seller.wait_for_output(&format!("recall progress {batch}"), "not collected 4");
+    seller.wait_for_output(&format!("recall progress {batch}"), "(member 2): not collected 4");
     assert!(!seller.output(&format!("recall progress {batch}")).contains("declared"));
 }
 
