@@ -16,7 +16,7 @@ jobs:
   check:
     runs-on: ubuntu-24.04
     container:
-      image: python:3.11-bookworm
+      image: python:3.15-bookworm
       options: --init
     timeout-minutes: 60
     steps:

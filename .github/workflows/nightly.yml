@@ -12,7 +12,7 @@ jobs:
   all:
     runs-on: ubuntu-24.04
     container:
-      image: python:3.11-bookworm
+      image: python:3.15-bookworm
       # Swift runs in a chroot, and some tests use mount namespaces.
       options: --init --privileged
     timeout-minutes: 240

@@ -11,7 +11,7 @@ permissions:
 jobs:
   packages:
     runs-on: ubuntu-24.04
-    container: python:3.11-bookworm
+    container: python:3.15-bookworm
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v6

@@ -16,7 +16,8 @@
   </modules>
 
   <properties>
-    <kotlin.version>2.4.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <!-- Android apps use this jar too. -->
     <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
     <!-- A compiler that ends with the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
@@ -42,7 +43,7 @@
       <dependency>
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>kotlinx-coroutines-core</artifactId>
-        <version>1.10.2</version>
+        <version>1.11.0</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
@@ -52,7 +53,7 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.13.2</version>
+        <version>2.15.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -81,7 +82,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -109,7 +110,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- The whole heap is there from the start, so that a test can see what grows beside it. -->
           <argLine>-Xms256m -Xmx256m -XX:+AlwaysPreTouch</argLine>

@@ -22,7 +22,7 @@ ERROR_FIELDS = {"code": "str", "expected": "int | None", "found": "int | None"}
 def stub(source: str) -> Iterator[str]:
     """Yields the stub's lines."""
     yield HEADER
-    public = [node for node in ast.parse(source).body if isinstance(node, ast.ClassDef | ast.FunctionDef)]
+    public = [node for node in nest_variants(ast.parse(source).body) if isinstance(node, ast.ClassDef | ast.FunctionDef)]
     # An error is declared twice: first with its base, then with its variants.
     bases = {node.name: node.bases for node in reversed(public) if isinstance(node, ast.ClassDef)}
     for name, node in {node.name: node for node in public if not node.name.startswith("_")}.items():
@@ -31,6 +31,19 @@ def stub(source: str) -> Iterator[str]:
             yield ""
         else:
             yield from function_lines(node)
+
+
+def nest_variants(module: list[ast.stmt]) -> list[ast.stmt]:
+    """Moves each class that the module assigns to an enum's attribute into that enum, under the attribute's name."""
+    classes = {node.name: node for node in module if isinstance(node, ast.ClassDef)}
+    variants: list[ast.stmt] = []
+    for node in module:
+        match node:
+            case ast.Assign([ast.Attribute(ast.Name(owner), name)], ast.Name(variant)) if variant in classes:
+                classes[variant].name = name
+                classes[owner].body.append(classes[variant])
+                variants.append(classes[variant])
+    return [node for node in module if node not in variants]
 
 
 def class_lines(node: ast.ClassDef, bases: str) -> Iterator[str]:

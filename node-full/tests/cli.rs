@@ -619,7 +619,7 @@ fn commands_work_when_the_api_uses_tls() {
     let created = rcgen::generate_simple_self_signed(vec!["hospital.example".into()]).expect("made");
     let (certificate, key) = (cli.file("certificate.pem"), cli.file("key.pem"));
     fs::write(&certificate, created.cert.pem()).expect("written");
-    medproof_basics::folder::write_private(Path::new(&key), created.key_pair.serialize_pem().as_bytes())
+    medproof_basics::folder::write_private(Path::new(&key), created.signing_key.serialize_pem().as_bytes())
         .expect("written");
     let tls = format!("tls_certificate = \"{certificate}\"\ntls_key = \"{key}\"\n");
     let config = format!("[api]\nlisten = \"0.0.0.0:0\"\n{tls}[consensus]\nlisten = \"127.0.0.1:0\"\n");

@@ -235,7 +235,7 @@ async fn prepare(node: &Node) -> Lot {
 }
 
 async fn register(node: Arc<Node>, lot: Lot, caller: usize) {
-    for number in 0_u32.. {
+    for number in 0..u32::MAX {
         let serials = (0..20)
             .map(|pack| Serial::new(&format!("{}-{caller}-{number}-{pack}", lot_suffix(&lot))).expect("a serial"));
         let packs = PackRegister {

@@ -51,7 +51,7 @@ async fn serves_tls_with_the_configured_certificate() {
     let generated = rcgen::generate_simple_self_signed(vec!["localhost".into()]).expect("made");
     let (certificate, key) = (temp_dir.path().join("cert.pem"), temp_dir.path().join("key.pem"));
     fs::write(&certificate, generated.cert.pem()).expect("written");
-    fs::write(&key, generated.key_pair.serialize_pem()).expect("written");
+    fs::write(&key, generated.signing_key.serialize_pem()).expect("written");
     let config = ApiConfig { tls_certificate: Some(certificate), tls_key: Some(key.clone()), ..api([127, 0, 0, 1]) };
     fs::set_permissions(&key, fs::Permissions::from_mode(0o644)).expect("set");
     let refused = server::serve(test_node.router.clone(), &config).await.map(|_| ());
@@ -61,7 +61,7 @@ async fn serves_tls_with_the_configured_certificate() {
 
     let mut roots = rustls::RootCertStore::empty();
     roots.add(generated.cert.der().clone()).expect("a root");
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = medproof_basics::http_client::crypto_provider();
     let client =
         rustls::ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().expect("versions");
     let connector = TlsConnector::from(Arc::new(client.with_root_certificates(roots).with_no_client_auth()));

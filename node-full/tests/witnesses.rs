@@ -45,7 +45,7 @@ fn witness(dir: &Path) -> ([RunningNode; 2], String, String) {
         Some(
             fs::read_to_string(dir.join("witness.log"))
                 .ok()?
-                .split_once("vkey=")?
+                .split_once("vkeys=")?
                 .1
                 .split_once('\n')?
                 .0
@@ -100,7 +100,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
         let text = checkpoint(&node);
         text.contains("witness.example") && text.lines().nth(1).unwrap().parse::<usize>().unwrap() >= size
     };
-    node.wait_for_output("status", "The call to the witness witness.example failed: HTTP 403");
+    node.wait_for_output("status", "The call to the witness witness.example failed: HTTP 404");
     stdout_of(dir, &format!("witnessctl add-log -origin {origin} && witnessctl add-key -origin {origin} -key {key}"));
     let size = grow(&node, 0..3);
     wait_until("the witness cosigns", || is_cosigned(size));

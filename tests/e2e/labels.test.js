@@ -100,7 +100,7 @@ async function render(pdf, name) {
       .join(" ");
     pages.push({ png, text, size: page.view.slice(2).map((points) => Math.round((points / 72) * 25.4)) });
   }
-  await document.destroy();
+  await document.loadingTask.destroy();
   return pages;
 }
 

@@ -27,7 +27,7 @@ pub(crate) fn cargo() -> Command {
     cargo
 }
 
-/// Creates a command for nightly cargo, which fuzzing and Miri need.
+/// Creates a command for nightly cargo, which Miri needs.
 pub(crate) fn nightly_cargo() -> Command {
     let mut command = program("rustup");
     command.args(["run", "nightly", "cargo"]).env_remove("CARGO").env_remove("RUSTC");

@@ -42,7 +42,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         }
         targets => (SECONDS, targets),
     };
-    setup::provide(&[&setup::NIGHTLY, &setup::CARGO_FUZZ])?;
+    setup::provide(&[&setup::CARGO_FUZZ])?;
     let mut all = list_targets()?;
     let names: Vec<&str> = all.keys().map(String::as_str).collect();
     if let Some(unknown) = targets.iter().find(|target| !names.contains(target)) {
@@ -57,21 +57,15 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     fuzz(&all, seconds, |_| &[])
 }
 
-/// Runs each target briefly to detect broken ones. Skipped if there is no nightly compiler.
+/// Runs each target briefly to detect broken ones.
 pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
-    if !(setup::NIGHTLY.present)() {
-        return Ok(StageOutcome::Skipped("no nightly compiler; `cargo xtask setup nightly` installs it".into()));
-    }
     build()?;
     fuzz(&list_targets()?, SECONDS_IN_TEST, |package| package.in_test)?;
     Ok(StageOutcome::Passed)
 }
 
-/// Builds all targets once per run, if there is a nightly compiler.
+/// Builds all targets once per run.
 pub(crate) fn build() -> Result {
-    if !(setup::NIGHTLY.present)() {
-        return Ok(());
-    }
     build_cache::once_per_run("the fuzz targets", || {
         setup::provide(&[&setup::CARGO_FUZZ])?;
         PACKAGES.iter().try_for_each(|package| command::run(&mut build_command(package)))
@@ -166,7 +160,7 @@ fn programs_folder() -> Result<PathBuf> {
 fn list_targets() -> Result<BTreeMap<String, &'static Package>> {
     let mut targets = BTreeMap::new();
     for package in &PACKAGES {
-        let names = command::stdout(command::nightly_cargo().args(["fuzz", "list", "--fuzz-dir", package.folder]))?;
+        let names = command::stdout(command::cargo().args(["fuzz", "list", "--fuzz-dir", package.folder]))?;
         targets.extend(names.lines().map(|name| (name.to_owned(), package)));
     }
     Ok(targets)
@@ -175,7 +169,7 @@ fn list_targets() -> Result<BTreeMap<String, &'static Package>> {
 /// Creates a `cargo fuzz` command without a sanitizer. Core has no unsafe code, Miri checks for undefined behaviour in
 /// its dependencies, and a sanitizer would distort the memory measurements.
 fn build_command(package: &Package) -> Command {
-    let mut cargo = command::nightly_cargo();
+    let mut cargo = command::cargo();
     cargo.args(["fuzz", "build", "--fuzz-dir", package.folder, "--sanitizer", "none", "--target-dir"]);
     cargo.arg(paths::target().join("fuzz"));
     cargo

@@ -6,7 +6,7 @@ use crate::{Result, command, setup};
 use std::process::Command;
 
 /// The version of Rust that the maintainers and the workflows use.
-const TESTED_RUST: &str = "1.95";
+const TESTED_RUST: &str = "1.100";
 
 /// Lints the verifier and its WebAssembly binding, which have few dependencies.
 pub(crate) fn verifier_stage(run: &mut TestRun) -> Result<StageOutcome> {
@@ -20,10 +20,7 @@ pub(crate) fn workspace_stage(run: &mut TestRun) -> Result<StageOutcome> {
 
 /// Lints the parts of the contracts' SDK that exist only in WebAssembly.
 pub(crate) fn contract_sdk_stage(run: &mut TestRun) -> Result<StageOutcome> {
-    if !setup::has_library(setup::BARE) {
-        return Ok(StageOutcome::Skipped("rustup has no target `wasm32v1-none`".into()));
-    }
-    clippy(run, &["--package", "medproof-contract", "--target", setup::BARE])
+    run.check(setup::cargo_for(setup::BARE, "clippy").args(["--package", "medproof-contract", "--", lint_level()?]))
 }
 
 /// Creates the command that builds the documentation of all crates.

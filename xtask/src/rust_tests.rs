@@ -2,7 +2,7 @@
 
 use crate::parallel::cores;
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, command, system_tests};
+use crate::{Result, command, setup, system_tests};
 use std::{env, process::Command};
 
 /// The programs that the quick check builds. The others take minutes to compile for a few tests.
@@ -47,6 +47,13 @@ pub(crate) fn runner(filter: &str) -> Command {
     let threads = env::var("RUST_TEST_THREADS").unwrap_or_else(|_| (2 * cores() + 1).to_string());
     let mut runner = nextest("run", filter);
     runner.args(["--test-threads", &threads, "--status-level=pass"]);
+    if let Ok(python) = setup::python() {
+        runner.env("MEDPROOF_PYTHON", python.get_program());
+    }
+    if let Some(toolchain) = setup::contract_toolchain() {
+        // Tests run a compiler only to build contracts.
+        runner.arg("--config").arg(format!("target.'cfg(unix)'.runner=['env', 'RUSTUP_TOOLCHAIN={toolchain}']"));
+    }
     runner
 }
 

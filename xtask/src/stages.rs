@@ -127,14 +127,14 @@ const STAGES: &[TestStage] = &[
         .with_prebuild(|| compile(core_plain())),
     TestStage::new("contract-sdk", &[&setup::LINTERS, &setup::BARE_TARGET], rust_lints::contract_sdk_stage)
         .reading(&[NODE]),
-    TestStage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()?))
+    TestStage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()))
         .reading(&[])
-        .with_prebuild(|| command::run(&mut no_std()?)),
+        .with_prebuild(|| command::run(&mut no_std())),
 ];
 
-const RUST_TOOLS: &[&Prerequisite] = &[&setup::CARGO_NEXTEST, &setup::BARE_TARGET];
+const RUST_TOOLS: &[&Prerequisite] = &[&setup::CARGO_NEXTEST, &setup::CONTRACT_COMPILER];
 const SYSTEM_TOOLS: &[&Prerequisite] =
-    &[&setup::CARGO_NEXTEST, &setup::SERVERS, &setup::OPERATIONS, &setup::BARE_TARGET];
+    &[&setup::CARGO_NEXTEST, &setup::SERVERS, &setup::OPERATIONS, &setup::CONTRACT_COMPILER, &setup::PYTHON];
 const NPM_TOOLS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
 /// The slow stages, which `cargo xtask test --long` adds: longer versions of the regular stages, and benchmarks.
@@ -150,7 +150,7 @@ const LONG_STAGES: &[TestStage] = &[
     TestStage::new("android-arm64", app::packages::NEEDS, app::packages::arm64_stage),
     TestStage::new("xcframework", &[&setup::SWIFT], bindings::ios::check::stage),
     TestStage::new("swift-consumer", &[&setup::SWIFT], bindings::swift::consumer::stage),
-    TestStage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
+    TestStage::new("fuzz-long", &[&setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
     TestStage::new("faults", &[], |_| passed(faults::task(&[]))),
     TestStage::new("faults-pauses", &[], |_| passed(faults::task(&["pauses"]))),
     TestStage::new("faults-standby", &[], |_| passed(faults::task(&["standby"]))),
@@ -193,10 +193,10 @@ fn compile(mut cargo: Command) -> Result {
 }
 
 /// Returns the command that checks `medproof-core` for a target without `std`. It fails if any dependency needs `std`.
-fn no_std() -> Result<Command> {
-    let mut build = setup::cargo_for(setup::BARE, "check")?;
+fn no_std() -> Command {
+    let mut build = setup::cargo_for(setup::BARE, "check");
     build.args(["--package", "medproof-core", "--no-default-features", "--features", "prove,serde"]);
-    Ok(build)
+    build
 }
 
 fn deny(run: &mut TestRun) -> Result<StageOutcome> {

@@ -11,7 +11,7 @@ pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
 /// Builds the witness and the log reader, and runs the test that needs them.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
-        return Ok(StageOutcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
+        return Ok(StageOutcome::Skipped("it needs Go from 1.27 on, and OpenSSH".into()));
     }
     build()?;
     let mut test = programs::tests(&["--test", "all"], TEST);

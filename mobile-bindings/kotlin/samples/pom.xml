@@ -31,7 +31,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <!-- Beside the jar, so that `java -cp` can run it. -->
           <execution>

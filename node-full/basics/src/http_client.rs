@@ -4,6 +4,7 @@ use crate::{
     error::{NodeError, Result},
     folder,
 };
+use rustls::crypto::CryptoProvider;
 use std::{net::IpAddr, path::Path, sync::Arc, time::Duration};
 use ureq::{
     Agent, Body, Proxy, RequestExt, SendBody,
@@ -23,9 +24,15 @@ pub fn agent(authorities: Option<&Path>, timeout: Duration) -> Result<Agent> {
 fn agent_with_proxy(authorities: Option<&Path>, timeout: Duration, proxy: Option<Proxy>) -> Result<Agent> {
     let tls = TlsConfig::builder()
         .root_certs(RootCerts::Specific(Arc::new(certificates(authorities)?)))
-        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
+        .unversioned_rustls_crypto_provider(crypto_provider());
     let agent = Agent::config_builder().tls_config(tls.build()).timeout_global(Some(timeout)).max_redirects(0);
     Ok(agent.proxy(proxy).middleware(check_and_route).build().into())
+}
+
+/// Returns the cryptography for all of the node's TLS clients and servers.
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, but the consensus engine links it anyway")]
+pub fn crypto_provider() -> Arc<CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
 }
 
 /// Rejects unsafe URLs before connecting, and sends loopback requests without the proxy. A proxy would be able to read

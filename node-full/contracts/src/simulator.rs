@@ -23,7 +23,7 @@ impl<'a> Simulator<'a> {
     /// describes the contract's failure.
     pub fn run(&mut self, entry: EntryPoint, mut input: Input, is_overridden: bool) -> Result<RunOutput, String> {
         let is_node_contract = self.program.manifest().is_ok_and(|manifest| manifest.node.is_some());
-        let owner = Some(input.member).filter(|_| is_node_contract && entry != EntryPoint::Event);
+        let owner = (is_node_contract && entry != EntryPoint::Event).then_some(input.member);
         if is_node_contract && entry == EntryPoint::Event {
             // The ledger part is shared, so it has no member's parameters.
             input.parameters = Value::Null;

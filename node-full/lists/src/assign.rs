@@ -134,7 +134,7 @@ fn candidates<'a>(assignment: &Assignment<'a>, headings: &[String]) -> Vec<Candi
         let is_alone = headings.len() == 1 && heading.field == ColumnKind::Serial;
         let (field, doubt) = match judge(&heading, column.values) {
             Verdict::Fits(field) => (field, None),
-            Verdict::Doubt(field, code) => (field, Some(code).filter(|_| !is_alone)),
+            Verdict::Doubt(field, code) => (field, (!is_alone).then_some(code)),
             Verdict::Unused => return None,
         };
         Some(Candidate { index, name: column.name, values: column.values, heading, field, doubt })

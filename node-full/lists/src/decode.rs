@@ -34,7 +34,7 @@ pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
         text.reserve_exact(1);
         text.push('\n');
     }
-    Ok((text, Some(encoding.name()).filter(|_| !is_sure)))
+    Ok((text, (!is_sure).then_some(encoding.name())))
 }
 
 /// Guesses the encoding of non-UTF-8 text without a byte-order mark, and returns whether the guess is confident.

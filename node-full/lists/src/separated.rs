@@ -154,7 +154,7 @@ fn reader(text: &str, separator: u8) -> csv::Reader<Take<&[u8]>> {
         .from_reader(text.as_bytes().take(u64::MAX))
 }
 
-const SEPARATORS: [u8; 4] = [b'\t', b';', b',', b'|'];
+const SEPARATORS: [u8; 4] = *b"\t;,|";
 
 /// Maximum size of a row as it is written, with room for doubled quotes.
 const MAX_ROW_BYTES: usize = 3 * MAX_COLUMNS * MAX_CELL_BYTES;

@@ -105,7 +105,7 @@ fn read_pair(certificate: &Path, key: &Path) -> Result<(Arc<ServerConfig>, Range
     let secret = secret.map_err(|cause| NodeError::invalid_file(key, cause))?;
     let validity = chain.first().and_then(validity);
     let validity = validity.ok_or_else(|| NodeError::contents(certificate, "no X.509 certificate"))?;
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = medproof_basics::http_client::crypto_provider();
     let built = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, secret));

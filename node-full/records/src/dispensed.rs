@@ -76,7 +76,7 @@ impl DispensedBatch<'_> {
             "code": code,
         });
         // Omit `batch` if it is empty, because FHIR forbids empty elements.
-        put(&mut medication, "batch", Some(batch.clone()).filter(|_| batch != json!({})));
+        put(&mut medication, "batch", (batch != json!({})).then_some(batch));
         json!({
             "resourceType": "MedicationDispense",
             "status": "completed",

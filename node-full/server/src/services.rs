@@ -222,7 +222,7 @@ impl Services {
     /// expired parts of reports.
     async fn run_upkeep(&self) {
         let mut tick = tokio::time::interval(TICK);
-        for round in 0_u64.. {
+        for round in 0..u64::MAX {
             tick.tick().await;
             let now = self.node.clock().now();
             let mut done = self.audit.flush(now).and(queued::retry_outbox(self.submitter()).await);

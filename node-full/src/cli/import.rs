@@ -320,7 +320,7 @@ fn is_confirmed(total: &ImportTotals, list: &ParsedList, output: &Printer) -> bo
     if !io::stdin().is_terminal() || output.is_json() {
         return false;
     }
-    output.show(&total.to_output("cli.import.preview", list, output));
+    let _ = output.show(&total.to_output("cli.import.preview", list, output));
     confirm::ask(&output.title(&OutputMessage::new("cli.import.question")))
 }
 

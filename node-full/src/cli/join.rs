@@ -108,7 +108,7 @@ impl JoinCommand {
         if !self.run {
             return Ok(answer);
         }
-        context.output.show(&answer);
+        let _ = context.output.show(&answer);
         RunArgs { network, clock_shift: 0 }.perform(context)
     }
 

@@ -24,7 +24,7 @@ pub(super) fn open(folder: &DataFolder, api: &mut ApiConfig, addresses: &[IpAddr
     let generated = generated.map_err(|cause| NodeError::new(Code::CliLanCertificate).caused_by(cause))?;
     let (certificate, key) = (folder.path().join("lan.pem"), folder.keys().join("lan.pem"));
     folder::write_public(&certificate, generated.cert.pem().as_bytes())?;
-    folder::write_private(&key, generated.key_pair.serialize_pem().as_bytes())?;
+    folder::write_private(&key, generated.signing_key.serialize_pem().as_bytes())?;
     api.listen = SocketAddr::from((Ipv4Addr::UNSPECIFIED, api.listen.port()));
     (api.tls_certificate, api.tls_key) = (Some(certificate), Some(key));
     Ok(to_hex(&Sha256::digest(generated.cert.der())))

@@ -56,7 +56,7 @@ impl ColumnArgs {
                 Err(CommandError::Refused(problem))
             }
             ReadFile { layout, list: Err(question) } => {
-                output.show(&CommandOutput::lines(lines(&layout.columns, output), Value::Null));
+                let _ = output.show(&CommandOutput::lines(lines(&layout.columns, output), Value::Null));
                 Err(failure(&question).into())
             }
         }

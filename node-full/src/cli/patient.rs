@@ -236,11 +236,11 @@ impl AddPatientArgs {
         let mut name = json!({});
         put(&mut name, "family", self.family.map(Value::from));
         put(&mut name, "given", self.given.map(|given| json!([given])));
-        put(&mut patient, "name", Some(json!([name])).filter(|_| name != json!({})));
+        put(&mut patient, "name", (name != json!({})).then(|| json!([name])));
         put(
             &mut patient,
             "identifier",
-            Some(self.identifier.iter().map(|text| identifier(text)).collect()).filter(|_| !self.identifier.is_empty()),
+            (!self.identifier.is_empty()).then(|| self.identifier.iter().map(|text| identifier(text)).collect()),
         );
         if let Value::Object(members) = &mut patient {
             self.bed.apply(members);

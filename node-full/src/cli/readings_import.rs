@@ -81,7 +81,7 @@ impl ImportReadingsArgs {
                 lines.extend(
                     preview.devices.iter().map(|name| output.phrase("label.readings-device", &[("name", name)])),
                 );
-                output.show(&CommandOutput::lines(lines, Value::Null));
+                let _ = output.show(&CommandOutput::lines(lines, Value::Null));
             }
             return Err(CommandError::Refused(question));
         }

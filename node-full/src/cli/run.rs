@@ -101,7 +101,7 @@ fn prevent_restart_if_replaced(context: &CommandContext, failure: &CommandError)
     const EX_CONFIG: i32 = 78;
     let is_replaced = matches!(failure, CommandError::Local(error) if error.code() == Code::NodeBackupReplaced);
     if is_replaced && std::env::var_os("INVOCATION_ID").is_some() {
-        context.output.fail(failure);
+        let _ = context.output.fail(failure);
         std::process::exit(EX_CONFIG);
     }
 }

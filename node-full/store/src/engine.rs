@@ -10,8 +10,8 @@ use crate::{
     tables::{self, BytesTable},
 };
 use redb::{
-    AccessGuard, Database, Range, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableHandle,
-    WriteTransaction,
+    Database, OwnedAccessGuard, OwnedRange, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata,
+    TableHandle, WriteTransaction,
 };
 use std::{
     collections::BTreeMap,
@@ -54,18 +54,18 @@ pub(crate) enum EngineTable {
 
 /// The remaining rows of a scan.
 pub(crate) enum EngineRange {
-    Bytes(Range<'static, Bytes, Bytes>),
-    Leaf(Range<'static, LeafKey, Bytes>),
+    Bytes(OwnedRange<Bytes, Bytes>),
+    Leaf(OwnedRange<LeafKey, Bytes>),
 }
 
 /// A key, borrowed from the engine.
 pub(crate) enum EngineKey {
-    Bytes(AccessGuard<'static, Bytes>),
+    Bytes(OwnedAccessGuard<Bytes>),
     Leaf([u8; 32]),
 }
 
 /// A value, borrowed from the engine.
-pub(crate) type EngineValue = AccessGuard<'static, Bytes>;
+pub(crate) type EngineValue = OwnedAccessGuard<Bytes>;
 
 type Bytes = &'static [u8];
 type LeafKey = &'static [u8; 32];
@@ -185,16 +185,16 @@ impl EngineTable {
     /// Returns the value under `key`.
     pub(crate) fn get(&self, key: &[u8]) -> Result<Option<EngineValue>, redb::Error> {
         Ok(match self {
-            Self::Bytes(table) => table.get(key)?,
-            Self::Leaf(table) => table.get(leaf_key(key)?)?,
+            Self::Bytes(table) => table.get_owned(key)?,
+            Self::Leaf(table) => table.get_owned(leaf_key(key)?)?,
         })
     }
 
     /// Starts a scan. The bounds must not end before they start.
     pub(crate) fn range(&self, (from, to): KeyBounds<'_>) -> Result<EngineRange, redb::Error> {
         Ok(match self {
-            Self::Bytes(table) => EngineRange::Bytes(table.range::<&[u8]>((from, to))?),
-            Self::Leaf(table) => EngineRange::Leaf(table.range::<&[u8; 32]>((leaf_bound(from)?, leaf_bound(to)?))?),
+            Self::Bytes(table) => EngineRange::Bytes(table.range_owned((from, to))?),
+            Self::Leaf(table) => EngineRange::Leaf(table.range_owned((leaf_bound(from)?, leaf_bound(to)?))?),
         })
     }
 

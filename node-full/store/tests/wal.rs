@@ -87,7 +87,7 @@ fn every_view_keeps_matching_a_map_through_flushes_and_reopening() {
         let mut rows = Vec::new();
         for _ in 0..=rng.below(12) {
             let (key, value) = (random_key(&mut rng), vec![step as u8; rng.below(900) as usize]);
-            let value = Some(value).filter(|_| rng.below(3) > 0);
+            let value = (rng.below(3) > 0).then_some(value);
             match &value {
                 Some(value) => model.insert(key.clone(), value.clone()),
                 None => model.remove(&key),

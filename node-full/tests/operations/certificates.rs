@@ -79,7 +79,7 @@ pub(super) fn install(hospital: &Hospital, days_left: i64) -> CertificateDer<'st
 fn serves(hospital: &Hospital, certificate: &CertificateDer<'static>) -> bool {
     let mut roots = rustls::RootCertStore::empty();
     roots.add(certificate.clone()).unwrap();
-    let config = rustls::ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let config = rustls::ClientConfig::builder_with_provider(medproof_basics::http_client::crypto_provider());
     let config = config.with_safe_default_protocol_versions().unwrap().with_root_certificates(roots);
     let name = "localhost".try_into().unwrap();
     let mut client = rustls::ClientConnection::new(Arc::new(config.with_no_client_auth()), name).unwrap();

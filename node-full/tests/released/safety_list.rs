@@ -107,6 +107,8 @@ fn assert_released_verifier_agrees(fixture: &ReleaseFixture, api: &ApiClient, re
     let file = fixture.file("cases.json");
     fs::write(&file, Value::from_iter(expected_verdicts(release).into_iter().map(case)).to_string()).unwrap();
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/conformance/released_verifier.py");
-    let output = Command::new("python3").arg("-B").arg(script).args(["ebfe16b", &file]).output().unwrap();
+    // The check names a Python that has the package `cryptography`.
+    let python = std::env::var_os("MEDPROOF_PYTHON").unwrap_or("python3".into());
+    let output = Command::new(python).arg("-B").arg(script).args(["ebfe16b", &file]).output().unwrap();
     assert!(output.status.success(), "{output:?}");
 }

@@ -153,7 +153,7 @@ pub(crate) fn credentials_dir() -> tempfile::TempDir {
     for (name, text) in [
         ("secret", format!("\u{feff}{PASSWORD}\r\n")),
         ("certificate.pem", generated.cert.pem()),
-        ("key.pem", generated.key_pair.serialize_pem()),
+        ("key.pem", generated.signing_key.serialize_pem()),
     ] {
         medproof_basics::folder::write_private(&dir.path().join(name), text.as_bytes()).unwrap();
     }

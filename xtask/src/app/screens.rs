@@ -23,7 +23,7 @@ pub(crate) fn build() -> Result {
     })
 }
 
-/// Runs the tests on the oldest Android that the app supports, and on the newest that Robolectric runs on Java 17. A
+/// Runs the tests on the oldest Android that the app supports, and on the one that it is compiled for. A
 /// failure does not stop the other tests or the linters.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {

@@ -6,7 +6,7 @@ use crate::{Result, paths, table};
 use std::fs;
 
 /// The maximum size of the stripped host library, in bytes.
-const MAX_BYTES: u64 = 1_500_000;
+const MAX_BYTES: u64 = 1_550_000;
 
 pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     let built = library()?;

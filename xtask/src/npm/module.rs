@@ -57,7 +57,7 @@ impl Variant {
     }
 
     fn build_with_library(&self, folder: &Path) -> Result {
-        let mut cargo = setup::cargo_for(setup::WASM, "build")?;
+        let mut cargo = setup::cargo_for(setup::WASM, "build");
         cargo.args(["--package", "medproof-wasm", "--profile", self.profile]);
         self.run_compiler(cargo)?;
         let compiled = paths::target().join(setup::WASM).join(self.profile).join("medproof_wasm.wasm");

@@ -44,15 +44,15 @@ pub(crate) const CARGO_CYCLONEDX: Prerequisite = Prerequisite {
 pub(crate) const CARGO_SEMVER_CHECKS: Prerequisite = Prerequisite {
     name: "cargo-semver-checks",
     about: "the check that released Rust interfaces still work",
-    present: || has_version("cargo-semver-checks", &["semver-checks", "--version"], "0.51.0"),
-    install: || build("cargo-semver-checks", "0.51.0"),
+    present: || has_version("cargo-semver-checks", &["semver-checks", "--version"], "0.52.0"),
+    install: || build("cargo-semver-checks", "0.52.0"),
 };
 
 pub(crate) const WASM_PACK: Prerequisite = Prerequisite {
     name: "wasm-pack",
     about: "the check that wasm-pack builds the same package",
-    present: || has_version("wasm-pack", &["--version"], "0.15.1"),
-    install: || build("wasm-pack", "0.15.1"),
+    present: || has_version("wasm-pack", &["--version"], "0.15.2"),
+    install: || build("wasm-pack", "0.15.2"),
 };
 
 pub(crate) const WASM_BINDGEN: Prerequisite = Prerequisite {

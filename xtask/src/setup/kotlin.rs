@@ -14,7 +14,7 @@ pub(crate) const KOTLIN: Prerequisite = Prerequisite {
 
 /// The version of the Kotlin compiler to install from npm.
 const VERSION: &str = "2.4.20";
-const PACKAGES: &[&str] = &["default-jdk-headless", "libjna-java", "libgoogle-gson-java", "junit5"];
+const PACKAGES: &[&str] = &["libjna-java", "libgoogle-gson-java", "junit5"];
 
 /// Returns the compiler's directory. Kotlin's libraries are in its `lib` subdirectory.
 pub(crate) fn kotlin_home() -> PathBuf {

@@ -7,7 +7,6 @@ mod android;
 mod browser;
 mod cargo_tools;
 mod conda;
-mod debian_rust;
 mod go;
 mod icu;
 mod jvm;
@@ -20,6 +19,7 @@ mod rust_target;
 mod rustup;
 mod servers;
 mod swift;
+mod version;
 mod wheels;
 
 pub(crate) use android::{ANDROID_RUNTIMES, ANDROID_SDK, GRADLE, gradle};
@@ -36,7 +36,9 @@ pub(crate) use musl::MUSL;
 pub(crate) use node::{CONSUMER_PACKAGES, NODE_PACKAGES, WEB_PACKAGES};
 pub(crate) use operations::OPERATIONS;
 pub(crate) use python::{PYTHON, PYTHON_PACKAGING, package_python, python};
-pub(crate) use rust_target::{BARE, BARE_TARGET, WASM, WASM_TARGET, cargo_for, has_library};
+pub(crate) use rust_target::{
+    BARE, BARE_TARGET, CONTRACT_COMPILER, WASM, WASM_TARGET, cargo_for, contract_toolchain, has_library,
+};
 pub(crate) use rustup::{LINTERS, LLVM_TOOLS, MIRI, NIGHTLY, RUST_SRC};
 pub(crate) use servers::{SEAWEEDFS, SERVERS};
 pub(crate) use swift::{SWIFT, swift};
@@ -66,6 +68,7 @@ const PARTS: &[&Prerequisite] = &[
     &LINTERS,
     &WASM_TARGET,
     &BARE_TARGET,
+    &CONTRACT_COMPILER,
     &NODE_PACKAGES,
     &WEB_PACKAGES,
     &CONSUMER_PACKAGES,

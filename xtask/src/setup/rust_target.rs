@@ -1,8 +1,8 @@
-//! The Rust targets for the web and for bare metal, installed with rustup or else through Debian's compiler.
+//! The Rust targets for the web and for bare metal, and the compiler of the shipped contracts.
 
-use super::{InstallOutcome, Prerequisite, debian_rust};
+use super::{InstallOutcome, Prerequisite, rustup};
 use crate::{Result, command};
-use std::process::Command;
+use std::{path::Path, process::Command};
 
 /// The target for the web.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
@@ -18,37 +18,63 @@ pub(crate) const WASM_TARGET: Prerequisite = Prerequisite {
 
 pub(crate) const BARE_TARGET: Prerequisite = Prerequisite {
     name: "bare-target",
-    about: "contracts, and the check that core needs no standard library",
+    about: "the contracts' SDK, and the check that core needs no standard library",
     present: || present(BARE),
     install: || add(BARE),
 };
 
-/// Creates a `cargo VERB` command for `target`, using whichever compiler supports it.
-pub(crate) fn cargo_for(target: &str, verb: &str) -> Result<Command> {
-    let mut cargo = if has_library(target) { command::cargo() } else { debian_rust::cargo()? };
-    let build_std = if has_library(target) { &[][..] } else { debian_rust::build_std(target) };
-    cargo.arg(verb).args(build_std).args(["--target", target]);
-    Ok(cargo)
+pub(crate) const CONTRACT_COMPILER: Prerequisite = Prerequisite {
+    name: "contract-compiler",
+    about: "tests that build contracts",
+    present: || contract_toolchain().is_some(),
+    install: || {
+        let version = contract_version();
+        if !command::succeeds(command::program("rustup").args(["run", version, "rustc", "--version"])) {
+            rustup::run(&["toolchain", "install", version, "--profile", "minimal", "--no-self-update"])?;
+        }
+        rustup::run(&["target", "add", BARE, "--toolchain", version])
+    },
+};
+
+/// Returns the toolchain that built the shipped contracts, if it is installed. No other one reproduces their hashes.
+pub(crate) fn contract_toolchain() -> Option<&'static str> {
+    let version = contract_version();
+    finds_library(command::program("rustup").args(["run", version, "rustc"]), BARE).then_some(version)
+}
+
+fn contract_version() -> &'static str {
+    include_str!("../../../node-full/contracts/standard/rustc.txt").split(' ').nth(1).unwrap_or_default()
+}
+
+/// Creates a `cargo VERB` command for `target`. Without a prebuilt standard library, it builds one from source.
+pub(crate) fn cargo_for(target: &str, verb: &str) -> Command {
+    let mut cargo = command::cargo();
+    cargo.args([verb, "--target", target]);
+    if !has_library(target) {
+        let crates = if target == BARE { "build-std=core,alloc" } else { "build-std=std,panic_abort" };
+        cargo.args(["-Z", crates]).env("RUSTC_BOOTSTRAP", "1");
+    }
+    cargo
 }
 
 fn present(target: &str) -> bool {
-    has_library(target) || debian_rust::is_installed()
+    has_library(target) || (!rustup::offers_target(target) && rustup::has_component("rust-src", &[]))
 }
 
 /// Returns true if cargo's compiler has a prebuilt standard library for `target`.
 pub(crate) fn has_library(target: &str) -> bool {
-    let mut rustc = command::program("rustc");
+    finds_library(&mut command::program("rustc"), target)
+}
+
+fn finds_library(rustc: &mut Command, target: &str) -> bool {
     let folder = command::stdout(rustc.args(["--print", "target-libdir", "--target", target]));
-    folder.is_ok_and(|folder| std::path::Path::new(folder.trim()).is_dir())
+    folder.is_ok_and(|folder| Path::new(folder.trim()).is_dir())
 }
 
 fn add(target: &str) -> Result<InstallOutcome> {
-    let added = command::run(command::program("rustup").args(["target", "add", target]));
-    match added {
-        Ok(()) => Ok(InstallOutcome::Done),
-        Err(cause) => {
-            println!("  rustup cannot add the target ({cause}); using Debian's compiler for it");
-            debian_rust::install()
-        }
+    if rustup::offers_target(target) {
+        return rustup::run(&["target", "add", target]);
     }
+    println!("  rustup has no standard library for {target}; it will be built from source");
+    rustup::run(&["component", "add", "rust-src"])
 }

@@ -1,6 +1,6 @@
 //! Tools that rustup installs: the nightly compiler, and components of the stable and nightly toolchains.
 
-use super::{InstallOutcome, Prerequisite};
+use super::{InstallOutcome, Prerequisite, version::is_at_least};
 use crate::{Result, command};
 
 pub(crate) const LINTERS: Prerequisite = Prerequisite {
@@ -12,8 +12,8 @@ pub(crate) const LINTERS: Prerequisite = Prerequisite {
 
 pub(crate) const NIGHTLY: Prerequisite = Prerequisite {
     name: "nightly",
-    about: "fuzzing and Miri",
-    present: || command::succeeds(command::program("rustup").args(["run", "nightly", "rustc", "--version"])),
+    about: "Miri",
+    present: || is_at_least(&mut command::nightly_cargo(), &[1, 100]),
     install: || run(&["toolchain", "install", "nightly", "--profile", "minimal"]),
 };
 
@@ -40,13 +40,19 @@ pub(crate) const LLVM_TOOLS: Prerequisite = Prerequisite {
 
 const NIGHTLY_ONLY: &[&str] = &["--toolchain", "nightly"];
 
-fn has_component(name: &str, toolchain: &[&str]) -> bool {
+/// Returns true if rustup can download the standard library for `target`.
+pub(super) fn offers_target(target: &str) -> bool {
+    let list = command::stdout(command::program("rustup").args(["target", "list"]));
+    list.is_ok_and(|list| list.split_whitespace().any(|name| name == target))
+}
+
+pub(super) fn has_component(name: &str, toolchain: &[&str]) -> bool {
     let mut list = command::program("rustup");
     list.args(["component", "list", "--installed"]).args(toolchain);
     command::stdout(&mut list).is_ok_and(|list| list.lines().any(|line| line.starts_with(name)))
 }
 
-fn run(arguments: &[&str]) -> Result<InstallOutcome> {
+pub(super) fn run(arguments: &[&str]) -> Result<InstallOutcome> {
     command::run(command::program("rustup").args(arguments))?;
     Ok(InstallOutcome::Done)
 }

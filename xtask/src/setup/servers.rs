@@ -55,4 +55,4 @@ fn has(name: &str, argument: &str) -> bool {
     command::succeeds(command::program(name).arg(argument))
 }
 
-const S3_SERVER: &str = "github.com/versity/versitygw/cmd/versitygw@v1.8.0";
+const S3_SERVER: &str = "github.com/versity/versitygw/cmd/versitygw@v1.12.0";

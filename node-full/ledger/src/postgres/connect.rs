@@ -9,7 +9,7 @@ use medproof_basics::{
     http_client,
 };
 use rustls::{ClientConfig, RootCertStore};
-use std::{path::Path, sync::Arc, time::Duration};
+use std::{path::Path, time::Duration};
 use tokio_postgres::{Config, config::Host};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
@@ -108,7 +108,7 @@ fn without_hosts(all: &Config) -> Config {
 fn tls(authorities: Option<&Path>) -> Result<MakeRustlsConnect> {
     let (mut roots, certificates) = (RootCertStore::empty(), http_client::certificates(authorities)?);
     roots.add_parsable_certificates(certificates.iter().map(|certificate| certificate.der().into()));
-    let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let tls = ClientConfig::builder_with_provider(medproof_basics::http_client::crypto_provider());
     let tls = tls.with_safe_default_protocol_versions().map_err(NodeError::postgres)?;
     Ok(MakeRustlsConnect::new(tls.with_root_certificates(roots).with_no_client_auth()))
 }

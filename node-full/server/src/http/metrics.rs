@@ -143,9 +143,8 @@ fn peer_labels(node: &PeerHealth) -> Labels {
     vec![label("node", &node.id), label("member", &node.name)]
 }
 
-/// Builds a label and escapes its value, which `prometheus-client` does not do.
 fn label(name: &'static str, value: &str) -> (&'static str, String) {
-    (name, value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
+    (name, value.into())
 }
 
 /// Converts `value` for a gauge, capping it at `i64::MAX`. The encoder would wrap larger numbers, and fail on

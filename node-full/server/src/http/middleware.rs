@@ -92,7 +92,7 @@ impl AuthMiddleware {
     /// Periodically evicts idle rate limit entries and expired responses. Runs until the node stops.
     pub async fn run_cleanup(self: Arc<Self>) {
         let mut tick = tokio::time::interval(CLEANUP_INTERVAL);
-        for round in 0_u64.. {
+        for round in 0..u64::MAX {
             tick.tick().await;
             self.limits.forget_idle();
             if round % ROUNDS_PER_SWEEP == FIRST_SWEEP_ROUND

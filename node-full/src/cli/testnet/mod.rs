@@ -74,13 +74,13 @@ async fn command_loop(context: &CommandContext, nodes: &mut [TestnetProcess]) ->
         lines.push(node.start().await?);
     }
     let folders: Vec<_> = nodes.iter().map(|node| node.folder.path()).collect();
-    context.output.show(&CommandOutput {
+    let _ = context.output.show(&CommandOutput {
         lines,
         ..CommandOutput::message(OutputMessage::new("cli.testnet"), json!({ "nodes": folders }))
     });
     let mut input = input();
     while let Some(line) = input.recv().await.filter(|line| line.trim() != "quit") {
-        match execute(context, nodes, &line).await {
+        let _ = match execute(context, nodes, &line).await {
             Ok(answer) => context.output.show(&answer),
             Err(failure) => context.output.fail(&failure),
         };

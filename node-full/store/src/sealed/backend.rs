@@ -14,6 +14,7 @@ use crate::{
     error::{DamageKind, PageIndex, StoreError},
     record::RecordId,
 };
+use redb::BackendError;
 use std::{
     io,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -79,14 +80,14 @@ impl EncryptedDisk {
 }
 
 impl redb::StorageBackend for EncryptedDisk {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         let pages = self.disk.len_bytes()?.saturating_sub(PAGES_OFFSET_BYTES) / SEALED_BYTES as u64;
         // `pages` excludes page 0, which is stored separately, so add one for it. The exception is a new file, which
         // must be reported as empty.
         Ok(if pages == 0 { 0 } else { (pages + 1) * PAGE_BYTES as u64 })
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let Some(first) = page_at(offset) else {
             let inside = usize::try_from(offset).ok().and_then(|offset| self.page_zero().get(offset, out));
             return inside.ok_or_else(unaligned_error);
@@ -98,7 +99,7 @@ impl redb::StorageBackend for EncryptedDisk {
         for ((index, sealed), page) in (first..).zip(sealed.as_chunks::<SEALED_BYTES>().0).zip(pages) {
             if !self.cipher.open(PagePosition::Page(index), sealed, page) {
                 if !self.blank_pages().contains(index) {
-                    return Err(self.health.damaged(PageIndex(index)));
+                    return Err(self.health.damaged(PageIndex(index)).into());
                 }
                 page.fill(0);
             }
@@ -106,7 +107,7 @@ impl redb::StorageBackend for EncryptedDisk {
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         self.writer.drain()?;
         let [old_end, end] = [self.len()?, len].map(|len| (len / PAGE_BYTES as u64).max(1));
         self.disk.set_len(page_offset(end))?;
@@ -116,7 +117,7 @@ impl redb::StorageBackend for EncryptedDisk {
         Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         // Hold the lock so that a concurrent write to page 0 is not mistakenly marked as durable.
         let mut page_zero = self.page_zero();
         self.writer.drain()?;
@@ -125,16 +126,16 @@ impl redb::StorageBackend for EncryptedDisk {
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let Some(first) = page_at(offset) else {
             let offset = usize::try_from(offset).map_err(|_| unaligned_error())?;
-            return self.page_zero().put(&*self.disk, &self.cipher, SLOTS_OFFSET_BYTES, offset, data);
+            return Ok(self.page_zero().put(&*self.disk, &self.cipher, SLOTS_OFFSET_BYTES, offset, data)?);
         };
         if !data.len().is_multiple_of(PAGE_BYTES) {
             return Err(unaligned_error());
         }
         self.blank_pages().remove(first..first + (data.len() / PAGE_BYTES) as u64);
-        self.writer.write(first, data)
+        Ok(self.writer.write(first, data)?)
     }
 }
 
@@ -148,8 +149,8 @@ const fn page_offset(page: u64) -> u64 {
     PAGES_OFFSET_BYTES + (page - 1) * SEALED_BYTES as u64
 }
 
-fn unaligned_error() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidInput, "reads and writes are of whole pages")
+fn unaligned_error() -> BackendError {
+    io::Error::new(io::ErrorKind::InvalidInput, "reads and writes are of whole pages").into()
 }
 
 const SLOTS_OFFSET_BYTES: u64 = 2 * HEADER_BYTES;

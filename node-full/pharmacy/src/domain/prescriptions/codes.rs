@@ -34,7 +34,7 @@ pub fn set(node: &Node, member: MemberId, new: &CodeMapping) -> Result<CodeMappi
     node.db().write(member, |tx| {
         let mut products = mapping.products.iter().filter_map(|mapped| parse_product(&mapped.product));
         products.try_for_each(|product| changes::note(tx, member, &product))?;
-        MAPPINGS.set(tx, &key, Some(&mapping).filter(|_| !mapping.products.is_empty()))
+        MAPPINGS.set(tx, &key, (!mapping.products.is_empty()).then_some(&mapping))
     })?;
     Ok(mapping)
 }

@@ -47,7 +47,7 @@ pub async fn correct_expiry(
     let fields = correction(&LedgerIndex::new(&node.view()), request)?;
     let batch = (call.caller.member, fields.product.clone(), fields.lot.clone());
     if shortened_to(&LedgerIndex::new(&node.view()), &batch)?.is_none() {
-        let previous = Some(&fields.previous).filter(|_| fields.reason == HoldReason::Quality);
+        let previous = (fields.reason == HoldReason::Quality).then_some(&fields.previous);
         node.db().write(batch.0, |tx| SHORTENED.set(tx, &batch, previous))?;
     }
     let result = if is_own_correction(node, call, &fields)? {

@@ -70,7 +70,7 @@ pub async fn enter(
         if let Some(id) = store::REQUESTS.get(tx, &(member, call.id))? {
             return store::require(tx, member, &id);
         }
-        store::REQUESTS.set(tx, &(member, call.id), Some(&letter.id).filter(|_| call.id != Digest::ZERO))?;
+        store::REQUESTS.set(tx, &(member, call.id), (call.id != Digest::ZERO).then_some(&letter.id))?;
         store::save(tx, member, &letter).map(|()| letter)
     })?;
     enforcement::enforce_letter(submitter, member, &letter).await;

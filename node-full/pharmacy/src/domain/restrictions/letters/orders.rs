@@ -71,7 +71,7 @@ pub(crate) fn adopt(
         if let Some(stored) = store::find(tx, member, &id)? {
             return Ok(stored);
         }
-        store::REQUESTS.set(tx, &(member, call.id), Some(&id).filter(|_| call.id != Digest::ZERO))?;
+        store::REQUESTS.set(tx, &(member, call.id), (call.id != Digest::ZERO).then_some(&id))?;
         target.iter().try_for_each(|target| ORDERED.insert(tx, &key(member, letter, target), &()))?;
         store::save(tx, member, letter).map(|()| letter.clone())
     })

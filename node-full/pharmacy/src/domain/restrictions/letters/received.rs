@@ -102,7 +102,7 @@ impl Reception<'_> {
             }
             store::save(tx, *member, &RecallLetter { status: LetterStatus::Lifted, ..before })?;
             store::save(tx, *member, &letter)?;
-            RECEIVED.set(tx, &key, Some(&letter.id).filter(|_| !rules.is_empty()))?;
+            RECEIVED.set(tx, &key, (!rules.is_empty()).then_some(&letter.id))?;
             if !old_rules.is_subset(&rules) {
                 NoticeRelease::PENDING.insert(tx, member, &letter.id)?;
             }

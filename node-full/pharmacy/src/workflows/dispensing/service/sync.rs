@@ -190,7 +190,7 @@ pub(super) fn update_record(
     if let Some(request) = &dispensing.returned_by {
         let actor = actor_of(node, member, request)?;
         let is_mistake = dispensing.outstanding() == 0 && !actor.is_return;
-        let outstanding = Some(dispensing.outstanding()).filter(|_| !is_mistake);
+        let outstanding = (!is_mistake).then_some(dispensing.outstanding());
         let is_current = |_| {
             let history = HistoryReader::new(&LedgerIndex::new(&node.view())).read(pack)?;
             Ok(history.find(&dispensing.id).is_some_and(|it| it.returned == dispensing.returned))

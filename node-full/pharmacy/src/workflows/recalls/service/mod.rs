@@ -194,7 +194,7 @@ fn noticed(
 fn act(node: &Node, request: &NewRestriction) -> Result<(Act, Option<bool>), Problem> {
     let (act, cause) = (request.act()?, request.cause()?);
     let (act, is_recorded) = with_cause(node, act, cause)?;
-    Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
+    Ok((act, (cause != RecallReason::NotStated).then_some(is_recorded)))
 }
 
 impl NewRestriction {

@@ -47,7 +47,7 @@ pub async fn restrict(
     letter.id = format!("{:012x}-{}", done.recorded.time_ms, done.recorded.event.get(..8).unwrap_or_default());
     let target = (names::product(&request.product)?, request.lot.as_deref().map(names::lot).transpose()?);
     // A retry may have chosen another first batch, for which it has sent nothing.
-    let letter = orders::adopt(node, call, &letter, Some(&target).filter(|_| !is_retry))?;
+    let letter = orders::adopt(node, call, &letter, (!is_retry).then_some(&target))?;
     enforcement::enforce_letter(submitter, member, &letter).await;
     Ok((done, unknown.into_iter().chain(block_in_place(|| warnings(node, member, &letter.id))?).collect()))
 }

@@ -155,7 +155,7 @@ impl<'a> OrderCheck<'a> {
             if self.direction == Direction::Receiving {
                 let Some(last) = reader.last_movement(item)? else { continue };
                 // The company that has passed such goods on is no member.
-                sender = Some(last.member).filter(|_| !matches!(last.body.act, Act::ShipOutside(_)));
+                sender = (!matches!(last.body.act, Act::ShipOutside(_))).then_some(last.member);
                 if let (None, Act::Ship(ship)) = (order, &last.body.act) {
                     order = purchase_of(orders, self.member, ship.trade)?.map(|head| head.id);
                 }

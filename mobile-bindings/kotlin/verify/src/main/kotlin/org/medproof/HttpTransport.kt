@@ -52,7 +52,7 @@ class HttpTransport(
         configure(connection)
         val executor = Dispatchers.IO.asExecutor()
         // Closing can block, and the thread that cancels is often the main thread.
-        continuation.invokeOnCancellation { executor.execute { runCatching(connection::disconnect) } }
+        continuation.invokeOnCancellation { executor.execute { runCatching(connection::disconnect).getOrDefault(Unit) } }
         executor.execute {
             if (continuation.isActive) continuation.resumeWith(runCatching { question.send(connection, timeoutMs) })
         }

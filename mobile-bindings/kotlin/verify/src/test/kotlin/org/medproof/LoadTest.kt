@@ -34,11 +34,13 @@ class LoadTest {
         val case = cases.first()
         val (proof, scan, policy) = Triple(case.bytes("proof"), case.text("scan"), case.policy())
         Client(case.bytes("anchor")).use { client ->
-            val call = { client.verify(scan, proof, case.nowMs(), policy) }
-            repeat(CALLS / 2) { call() }
-            val before = residentBytes()
-            repeat(CALLS) { call() }
-            val grown = residentBytes() - before
+            val call: () -> Unit = { client.verify(scan, proof, case.nowMs(), policy) }
+            // JNA's buffers wait for a collection, and reach their peak in an early round. A leak grows in every round.
+            val grown = (1..MEMORY_ROUNDS).minOf {
+                val before = residentBytes()
+                repeat(CALLS) { call() }
+                residentBytes() - before
+            }
             println("  $CALLS calls: the process grew by ${grown / 1_024} KiB")
             assertTrue(grown < MOST_GROWN_BYTES, "the process grew by $grown bytes")
         }
@@ -48,6 +50,7 @@ class LoadTest {
     private companion object {
         const val THREADS = 8
         const val ROUNDS = 10
+        const val MEMORY_ROUNDS = 3
         const val CALLS = 100_000
         const val MOST_GROWN_BYTES = 8L * 1_024 * 1_024
     }

@@ -133,8 +133,7 @@ class MalformedTest {
 
     /** Whether it was refused, by a typed error; any other error fails the test. */
     private fun isRefused(call: () -> Any?): Boolean = try {
-        call()
-        false
+        call().let { false }
     } catch (_: ClientException) {
         true
     } catch (_: CharacterCodingException) {

@@ -75,7 +75,7 @@ class MedProofTest {
             server.accept().use { connection ->
                 connection.soTimeout = 60_000
                 val request = connection.getInputStream().bufferedReader()
-                request.lineSequence().first(String::isEmpty)
+                assertTrue(request.lineSequence().any(String::isEmpty))
                 check.cancel()
                 assertEquals(-1, request.read())
             }

@@ -15,7 +15,7 @@ class Server(private val answer: (HttpExchange) -> Unit) : AutoCloseable {
         executor = threads
         createContext("/") { exchange ->
             asked += exchange.requestURI.toString()
-            exchange.use { runCatching { answer(it) } }
+            exchange.use { runCatching { answer(it) }.getOrDefault(Unit) }
         }
         start()
     }
