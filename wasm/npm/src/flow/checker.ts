@@ -5,7 +5,7 @@ import type { ProductInfo, Purpose, Recalled, ScanInfo } from "../records.js";
 import type { Verifier } from "../verifier.js";
 import type { Answer, ContractValueAnswer, LeafletAnswer, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 import { environmentOf } from "./environment.js";
-import { checkSeller, fetchLeaflet, fetchPicture } from "./lookups.js";
+import { checkSeller, fetchLeaflet, fetchPicture, type LeafletOptions } from "./lookups.js";
 import { asRead, common } from "./outcome.js";
 import { type Environment, type Outcome, runInquiry } from "./session.js";
 import type { Storage } from "./storage.js";
@@ -29,20 +29,6 @@ export interface Options<Anchor = Uint8Array> {
   /** The clock of this device, in ms since 1970 UTC. */
   now?: () => number;
   fetch?: typeof fetch;
-}
-
-/** The choice of a leaflet. */
-export interface LeafletOptions {
-  /** The pack's lot, preferably the verdict's `lot_ledger`. It is never sent. The default is the lot in the scan. */
-  lot?: string | null | undefined;
-  /** The reader's language, as a BCP 47 tag. The default is `en`. */
-  language?: string | undefined;
-  /** The reader's country, such as `CN`. */
-  market?: string | undefined;
-  /** The `proof` of an earlier answer. It is verified again and used if no node proves anything. */
-  saved?: Uint8Array | null | undefined;
-  /** Cancels the call, which then rejects with the signal's reason. */
-  signal?: AbortSignal | undefined;
 }
 
 /** Answers scans by the steps of `docs/reference/client.md`. The verifier decides what to request and which response counts. */

@@ -2,6 +2,7 @@
  * The network flow of `docs/reference/client.md`: ask nodes, believe none of them, store what is trusted, then answer.
  */
 
-export { Checker, type LeafletOptions, type Options } from "./checker.js";
+export { Checker, type Options } from "./checker.js";
 export type { Answer, Attempt, Common, ContractValueAnswer, LeafletAnswer, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
+export type { LeafletOptions } from "./lookups.js";
 export { IndexedStorage, VolatileStorage, type Storage } from "./storage.js";
