@@ -36,6 +36,10 @@ struct Measurement {
     limit: Option<u64>,
 }
 
+/// Linker flags that make the binary smaller: they merge identical functions and pack the relocations. A static program
+/// relocates itself, so only Rust's own musl must know the packed format.
+const LINKER_FLAGS: &str = "['-Clink-arg=--icf=all','-Clink-arg=--pack-dyn-relocs=relr']";
+
 /// The time to wait before a node counts as idle.
 const IDLE_DELAY: Duration = Duration::from_secs(10);
 
@@ -86,8 +90,7 @@ impl BuildTarget {
         let mut cargo = command::cargo();
         cargo.args(["build", "--package", "medproof-node", "--bin", "medproof"]);
         cargo.args(["--release", "--target", self.target]).args(reproduce::path_remapping(self.target)?);
-        // Tell the linker to merge identical functions, which makes the binary smaller.
-        cargo.arg("--config").arg(format!("target.{}.rustflags=['-Clink-arg=--icf=all']", self.target));
+        cargo.arg("--config").arg(format!("target.{}.rustflags={LINKER_FLAGS}", self.target));
         cargo.arg("--config").arg(paths::root().join("node-full/dist.toml"));
         cargo.env("MEDPROOF_WEB", pages);
         cargo.env(format!("CC_{name}"), self.compiler);
