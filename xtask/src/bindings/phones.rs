@@ -2,7 +2,7 @@
 //!
 //! Static libraries need no platform linker, so they build anywhere.
 
-use crate::{Result, command, paths, table};
+use crate::{Result, command, paths, setup, table};
 use std::fs;
 use std::path::PathBuf;
 
@@ -19,14 +19,10 @@ pub(crate) fn task(targets: &[&str]) -> Result {
 
 /// Builds the static library for a Rust target and returns its path.
 pub(super) fn static_library(target: &str) -> Result<PathBuf> {
-    let mut cargo = command::cargo();
-    cargo.args(["rustc", "--package", "medproof-mobile", "--lib", "--crate-type", "staticlib"]);
-    if let Err(cause) = command::run(command::program("rustup").args(["target", "add", target])) {
-        println!("  rustup has no standard library for {target} ({cause}); building it from source");
-        command::run(command::program("rustup").args(["component", "add", "rust-src"]))?;
-        cargo.args(["-Z", "build-std=std,panic_unwind"]).env("RUSTC_BOOTSTRAP", "1");
-    }
-    command::run(cargo.args(["--profile", "mobile", "--target", target]))?;
+    setup::add_target(target)?;
+    let mut cargo = setup::cargo_for(target, "rustc");
+    cargo.args(["--package", "medproof-mobile", "--lib", "--crate-type", "staticlib", "--profile", "mobile"]);
+    command::run(&mut cargo)?;
     Ok(paths::target().join(target).join("mobile/libmedproof_mobile.a"))
 }
 

@@ -37,7 +37,7 @@ pub(crate) use node::{CONSUMER_PACKAGES, NODE_PACKAGES, WEB_PACKAGES};
 pub(crate) use operations::OPERATIONS;
 pub(crate) use python::{PYTHON, PYTHON_PACKAGING, package_python, python};
 pub(crate) use rust_target::{
-    BARE, BARE_TARGET, CONTRACT_COMPILER, WASM, WASM_TARGET, cargo_for, contract_toolchain, has_library,
+    BARE, BARE_TARGET, CONTRACT_COMPILER, WASM, WASM_TARGET, add_target, cargo_for, contract_toolchain, has_library,
 };
 pub(crate) use rustup::{LINTERS, LLVM_TOOLS, MIRI, NIGHTLY, RUST_SRC};
 pub(crate) use servers::{SEAWEEDFS, SERVERS};

@@ -1,4 +1,4 @@
-//! The Rust targets for the web and for bare metal, and the compiler of the shipped contracts.
+//! The Rust targets for the web, phones and bare metal, and the compiler of the shipped contracts.
 
 use super::{InstallOutcome, Prerequisite, rustup};
 use crate::{Result, command};
@@ -13,14 +13,14 @@ pub(crate) const WASM_TARGET: Prerequisite = Prerequisite {
     name: "wasm-target",
     about: "the verifier for the web",
     present: || present(WASM),
-    install: || add(WASM),
+    install: || add_target(WASM),
 };
 
 pub(crate) const BARE_TARGET: Prerequisite = Prerequisite {
     name: "bare-target",
     about: "the contracts' SDK, and the check that core needs no standard library",
     present: || present(BARE),
-    install: || add(BARE),
+    install: || add_target(BARE),
 };
 
 pub(crate) const CONTRACT_COMPILER: Prerequisite = Prerequisite {
@@ -51,7 +51,12 @@ pub(crate) fn cargo_for(target: &str, verb: &str) -> Command {
     let mut cargo = command::cargo();
     cargo.args([verb, "--target", target]);
     if !has_library(target) {
-        let crates = if target == BARE { "build-std=core,alloc" } else { "build-std=std,panic_abort" };
+        let crates = match target {
+            BARE => "build-std=core,alloc",
+            WASM => "build-std=std,panic_abort",
+            // The mobile bindings catch panics.
+            _ => "build-std=std,panic_unwind",
+        };
         cargo.args(["-Z", crates]).env("RUSTC_BOOTSTRAP", "1");
     }
     cargo
@@ -71,7 +76,8 @@ fn finds_library(rustc: &mut Command, target: &str) -> bool {
     folder.is_ok_and(|folder| Path::new(folder.trim()).is_dir())
 }
 
-fn add(target: &str) -> Result<InstallOutcome> {
+/// Installs the standard library for `target`, or its sources if rustup has no prebuilt one.
+pub(crate) fn add_target(target: &str) -> Result<InstallOutcome> {
     if rustup::offers_target(target) {
         return rustup::run(&["target", "add", target]);
     }
