@@ -60,3 +60,15 @@ test("the to-do list says when recalls could not be loaded", async (t) => {
   await shows(page, "this list may be incomplete");
   await assertAbsent(page.getByText("Nothing is waiting for you"));
 });
+
+test("the to-do list shows that it is loading until the recalls arrive", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist");
+  const { promise: isReleased, resolve: release } = Promise.withResolvers();
+  await page.route("**/v1/recalls*", (route) => isReleased.then(() => route.continue()));
+  await page.reload();
+  const card = page.locator(".ant-card", { hasText: "To do" });
+  await card.getByRole("link").first().waitFor();
+  await card.locator(".ant-skeleton").waitFor();
+  release();
+  await card.locator(".ant-skeleton").waitFor({ state: "detached" });
+});

@@ -39,7 +39,6 @@ function TodoList(): ReactNode {
   return (
     <Card size="small" title={<h2>{t("todo")}</h2>} aria-busy={isLoading}>
       {isIncomplete && <Alert className="spaced" type="warning" showIcon title={t("incomplete")} />}
-      {isLoading && todos.length === 0 && <Skeleton title={false} />}
       {(todos.length > 0 || !(isLoading || isIncomplete)) && (
         <DataTable
           rows={todos}
@@ -55,6 +54,7 @@ function TodoList(): ReactNode {
           ]}
         />
       )}
+      {isLoading && <Skeleton title={false} />}
     </Card>
   );
 }
