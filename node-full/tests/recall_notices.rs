@@ -153,6 +153,13 @@ fn commands_enter_a_notice_reach_a_patient_and_lift_it() {
     run(format!("patient dispense {patient} {}", scan("A1")));
     let id = run(format!("recall notice add {target} --issuer Example --class 1"))["id"].as_str().unwrap().to_owned();
     assert_eq!(cli.call(&["query", &scan("A2")]).status.code(), Some(4));
+    let other = run("patient add --family Wu".into())["id"].as_str().unwrap().to_owned();
+    for (called, is_listed) in [(&patient, true), (&other, false)] {
+        let output = cli.call(&["recall", "reached", called, "--product", GTIN, "--lot", "L1", "--no-answer"]);
+        let notes = String::from_utf8(output.stderr).unwrap();
+        assert!(output.status.success(), "{notes}");
+        assert_eq!(notes.contains("is not on this recall's list"), !is_listed, "{notes}");
+    }
     let holder = run(format!("recall reached {patient} {target}"))["holders"][0].clone();
     assert_eq!(
         (&holder["packs"]["quarantined"], &holder["patients"]),

@@ -53,8 +53,11 @@ impl RecallTargetArgs {
 
     /// Queries `path` about this product or lot.
     pub(super) fn get(&self, node: &NodeClient, path: &str) -> Result<Value> {
+        node.get(path, &self.query())
+    }
+
+    pub(super) fn query(&self) -> Vec<(&str, &str)> {
         let lot = self.lot.iter().map(|lot| ("lot", lot.as_str()));
-        let query: Vec<(&str, &str)> = std::iter::once(("product", self.product.as_str())).chain(lot).collect();
-        node.get(path, &query)
+        std::iter::once(("product", self.product.as_str())).chain(lot).collect()
     }
 }

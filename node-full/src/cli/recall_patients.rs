@@ -24,6 +24,11 @@ pub(super) fn load(node: &NodeClient, subject: &[(&str, &str)]) -> Result<Recipi
     Ok(list)
 }
 
+/// Finds a patient on the list by their ID.
+pub(super) fn find(node: &NodeClient, subject: &[(&str, &str)], patient: &str) -> Result<Option<Recipient>> {
+    Ok(load(node, subject)?.recipients.into_iter().find(|it| text(&it.patient, "/id") == patient))
+}
+
 pub(super) fn of_letter(context: &CommandContext, node: &NodeClient, id: &str) -> Result<CommandOutput> {
     let CommandContext { output, .. } = context;
     let list = load(node, &[("letter", id)])?;
@@ -67,9 +72,8 @@ pub(super) fn reached(
     (id, patient): (&str, &str),
     is_reached: bool,
 ) -> Result<CommandOutput> {
-    let found = load(node, &[("letter", id)])?.recipients.into_iter().find(|it| text(&it.patient, "/id") == patient);
-    let found =
-        found.ok_or_else(|| context.output.invalid_argument("invalid.not-a-recipient", &[("patient", &patient)]))?;
+    let found = find(node, &[("letter", id)], patient)?
+        .ok_or_else(|| context.output.invalid_argument("invalid.not-a-recipient", &[("patient", &patient)]))?;
     let done = record_call(context, node, (patient, &found.topics), is_reached)?;
     Ok(CommandOutput::lines(vec![done], json!({ "topics": found.topics })))
 }

@@ -140,7 +140,12 @@ pub(super) fn record_call(
 ) -> Result<CommandOutput> {
     let RecallProgress { product, lot, .. } = typed(&target.get(node, PATH)?)?;
     let topics = [recall_topic(&product, lot.as_deref())];
+    let is_listed = recall_patients::find(node, &target.query(), patient)?.is_some();
     context.output.note(&recall_patients::record_call(context, node, (patient, &topics), is_reached)?);
+    // The call is recorded all the same, because a dispensing on paper may not have been entered yet.
+    if !is_listed {
+        context.output.note(&context.output.phrase("invalid.not-a-recipient", &[("patient", &patient)]));
+    }
     show(context, node, target)
 }
 
