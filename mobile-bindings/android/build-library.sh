@@ -24,7 +24,7 @@ lld=$sysroot/lib/rustlib/$(rustc -vV | sed -n 's/^host: //p')/bin/rust-lld
 # What the libraries call.
 libc="__errno abort calloc clock_gettime close fflush fprintf free fstat fwrite getauxval getcwd getenv gettid lseek64 malloc memcmp memcpy
  memmove memset mmap munmap open posix_memalign pthread_getspecific pthread_key_create pthread_key_delete pthread_setspecific
- read readlink realloc realpath snprintf stat strerror_r strlen syscall write writev stderr"
+ read readlink realloc realpath snprintf stat strerror_r strlen syscall write writev stderr __system_property_get"
 # What musl's unwinder calls besides.
 locks="pthread_rwlock_rdlock pthread_rwlock_unlock pthread_rwlock_wrlock"
 

@@ -22,11 +22,15 @@ cd "$work"
 cp -r "$package" medproof
 unzip -qoj "$apk" lib/arm64-v8a/libmedproof_mobile.so -d medproof
 
-# Stand-ins for Android's system libraries. glibc has every function that the verifier calls, except this name for errno.
-echo 'int *__errno_location(void); int *__errno(void) { return __errno_location(); }' |
-    clang --target=aarch64-linux-gnu -fPIC -c -x c -o errno.o -
+# Stand-ins for Android's system libraries. glibc has every function that the verifier calls, except this name for errno
+# and the system properties, which are all empty here.
+clang --target=aarch64-linux-gnu -fPIC -c -x c -o bionic.o - <<'END'
+int *__errno_location(void);
+int *__errno(void) { return __errno_location(); }
+int __system_property_get(const char *name, char *value) { return *value = 0; }
+END
 lld=$(rustc --print target-libdir)/../bin/rust-lld
-for name in c dl m log; do "$lld" -flavor gnu -shared -soname "lib$name.so" -o "lib$name.so" errno.o; done
+for name in c dl m log; do "$lld" -flavor gnu -shared -soname "lib$name.so" -o "lib$name.so" bionic.o; done
 
 cd "$here/../../mobile-bindings/python/tests"
 qemu-aarch64 -L "$cache/root" -E "LD_LIBRARY_PATH=$work" -E "PYTHONPATH=$work" "$cache/root/usr/bin/python3.11" \
