@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Plugin } from "vite";
 import { defineConfig } from "vite";
 import { classicScript } from "./classic_script.ts";
+import { noTopLevelAwait } from "./no_top_level_await.ts";
 import { BUILD } from "./own_page.ts";
 import { pinnedFiles } from "./pinned_files.ts";
 import { plainImports } from "./plain_imports.ts";
@@ -34,7 +35,7 @@ function atOnce(id: string, build: { getModuleInfo(id: string): { importers: str
 
 export default defineConfig({
   base: "./",
-  plugins: [plainImports(), iconWithin(), pinnedFiles("columns"), classicScript("kept.js", "src/saved/kept.ts"), savedPage("sw.js", isSaved)],
+  plugins: [noTopLevelAwait(), plainImports(), iconWithin(), pinnedFiles("columns"), classicScript("kept.js", "src/saved/kept.ts"), savedPage("sw.js", isSaved)],
   worker: { format: "es", plugins: () => [pinnedFiles("columns")] },
   build: {
     ...BUILD,

@@ -38,7 +38,10 @@ const parts = {
   packs: new Packs(),
   scanner: new Scanner(),
 };
-const page: Page = new Page(parts, language, await pageWords(language));
-new Wedge((scan) => void page.take(scan)).listen(document);
-void page.begin();
-void saveForOffline();
+let page: Page;
+void pageWords(language).then((text) => {
+  page = new Page(parts, language, text);
+  new Wedge((scan) => void page.take(scan)).listen(document);
+  void page.begin();
+  void saveForOffline();
+});
