@@ -62,6 +62,20 @@ export interface SellerAnswer extends Common {
 /** The answer about a contract's public value. Read `status` first: a null `value` alone does not prove absence. */
 export interface ContractValueAnswer extends Common, ContractValue {}
 
+/** The choice of a leaflet. */
+export interface LeafletOptions {
+  /** The pack's lot, preferably the verdict's `lot_ledger`. It is never sent. The default is the lot in the scan. */
+  lot?: string | null | undefined;
+  /** The reader's language, as a BCP 47 tag. The default is `en`. */
+  language?: string | undefined;
+  /** The reader's country, such as `CN`. */
+  market?: string | undefined;
+  /** The `proof` of an earlier answer. It is verified again and used if no node proves anything. */
+  saved?: Uint8Array | null | undefined;
+  /** Cancels the call, which then rejects with the signal's reason. */
+  signal?: AbortSignal | undefined;
+}
+
 /** The answer about a leaflet. Read `status` and `is_current` first. `proof` is the copy to save. */
 export interface LeafletAnswer extends Common, Leaflet {
   /** The product that the answer is about, as `scheme:code`. */

@@ -3,6 +3,5 @@
  */
 
 export { Checker, type Options } from "./checker.js";
-export type { Answer, Attempt, Common, ContractValueAnswer, LeafletAnswer, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
-export type { LeafletOptions } from "./lookups.js";
+export type { Answer, Attempt, Common, ContractValueAnswer, LeafletAnswer, LeafletOptions, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 export { IndexedStorage, VolatileStorage, type Storage } from "./storage.js";

@@ -4,24 +4,10 @@ import * as argument from "../arguments.js";
 import { problem, VerifyError } from "../error.js";
 import { Inquiry } from "../glue/medproof_wasm.js";
 import type { Reading } from "../records.js";
-import type { LeafletAnswer, SellerAnswer } from "./answer.js";
+import type { LeafletAnswer, LeafletOptions, SellerAnswer } from "./answer.js";
 import { common } from "./outcome.js";
 import { type Environment, runInquiry } from "./session.js";
 import { VolatileStorage } from "./storage.js";
-
-/** The choice of a leaflet. */
-export interface LeafletOptions {
-  /** The pack's lot, preferably the verdict's `lot_ledger`. It is never sent. The default is the lot in the scan. */
-  lot?: string | null | undefined;
-  /** The reader's language, as a BCP 47 tag. The default is `en`. */
-  language?: string | undefined;
-  /** The reader's country, such as `CN`. */
-  market?: string | undefined;
-  /** The `proof` of an earlier answer. It is verified again and used if no node proves anything. */
-  saved?: Uint8Array | null | undefined;
-  /** Cancels the call, which then rejects with the signal's reason. */
-  signal?: AbortSignal | undefined;
-}
 
 export async function checkSeller(
   environment: Environment,
