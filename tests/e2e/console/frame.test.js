@@ -61,10 +61,10 @@ test("the to-do list says when recalls could not be loaded", async (t) => {
   await assertAbsent(page.getByText("Nothing is waiting for you"));
 });
 
-test("the to-do list shows that it is loading until the recalls arrive", async (t) => {
+test("the to-do list shows that it is loading until its last source has answered", async (t) => {
   const page = await openConsole(t, browser, node, "pharmacist");
   const { promise: isReleased, resolve: release } = Promise.withResolvers();
-  await page.route("**/v1/recalls*", (route) => isReleased.then(() => route.continue()));
+  await page.route("**/v1/stocktakes*", (route) => isReleased.then(() => route.continue()));
   await page.reload();
   const card = page.locator(".ant-card", { hasText: "To do" });
   await card.getByRole("link").first().waitFor();
