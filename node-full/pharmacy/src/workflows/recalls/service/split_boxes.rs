@@ -14,7 +14,7 @@ use crate::{
 };
 use medproof_basics::error::Result;
 use medproof_core::{identity::MemberId, leaf::State};
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_rules::ItemId;
 
 /// The packs of a member from which its returned units can be.
@@ -23,6 +23,20 @@ struct Origins {
     packs: RecallCounts,
     /// The units that they have room for.
     room: u64,
+    /// The room in each dispensed pack, in ascending order.
+    dispensed_room: Vec<u64>,
+}
+
+impl Origins {
+    /// Counts the dispensed packs that must have some of the `returned` units, whichever units were dispensed again.
+    fn certainly_dispensed(&self, returned: u64) -> u64 {
+        let mut dispensed_again = Some(self.room.saturating_sub(returned));
+        let certain = self.dispensed_room.iter().filter(|room| {
+            dispensed_again = dispensed_again.and_then(|units| units.checked_sub(**room));
+            dispensed_again.is_none()
+        });
+        certain.count() as u64
+    }
 }
 
 /// Takes the boxes that count twice off `packs` or `totals`. Returns the number of those that are in stock twice.
@@ -36,19 +50,23 @@ pub(super) fn merge(
     if returned.packs == 0 {
         return Ok(0);
     }
-    let Origins { packs: origins, room } = origins(index, member, scope)?;
+    let found = origins(index, member, scope)?;
+    let certain = found.certainly_dispensed(returned.units);
+    let Origins { packs: origins, room, .. } = found;
     let mut twice = returned.packs.min((room + returned.lacking) / returned.size);
-    // If it is unclear which box the units are from, a patient's box stays with its patient.
-    for (column, count) in [
-        (&mut packs.other, origins.other),
-        (&mut packs.destroyed, origins.destroyed),
-        (&mut packs.returned, origins.returned),
-        (&mut packs.dispensed, origins.dispensed),
-    ] {
+    let mut take = |column: &mut u64, count: u64| {
         let merged = twice.min(count).min(*column);
         *column -= merged;
         twice -= merged;
-    }
+    };
+    // The units of several boxes add up to fewer packs. These stand for the dispensed boxes first, so that a patient's
+    // return never lowers the number of collected packs.
+    take(&mut packs.dispensed, certain);
+    take(&mut packs.other, origins.other);
+    take(&mut packs.destroyed, origins.destroyed);
+    take(&mut packs.returned, origins.returned);
+    // If it is unclear which box the units are from, a patient's box stays with its patient.
+    take(&mut packs.dispensed, origins.dispensed - certain);
     Ok(totals.remove_returned(twice.min(origins.on_hand + origins.quarantined)))
 }
 
@@ -74,10 +92,14 @@ fn origins(index: &LedgerIndex<'_>, member: MemberId, scope: &Scope) -> Result<O
             let room = room.saturating_sub(returned_boxes::with_patients(index, &(member, pack))?);
             if room > 0 {
                 found.room += room;
+                if is_held && standing.status == StockStatus::Dispensed {
+                    found.dispensed_room.push(room);
+                }
                 *(if is_held { found.packs.column(standing, &journey) } else { &mut found.packs.returned }) += 1;
             }
             Ok(())
         })?;
     }
+    found.dispensed_room.sort_unstable();
     Ok(found)
 }

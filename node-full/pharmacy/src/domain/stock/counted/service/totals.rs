@@ -23,6 +23,7 @@ pub(crate) struct PackTotals {
 /// The units that patients have brought back beyond those that they got by count. They are from packs with serials.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct ReturnedUnits {
+    pub(crate) units: u64,
     /// The packs that hold them.
     pub(crate) packs: u64,
     /// The units that would fill those packs.
@@ -91,6 +92,7 @@ impl PackTotals {
 impl ReturnedUnits {
     fn add(&mut self, units: u64, size: u64) {
         if units > 0 {
+            self.units += units;
             self.packs += units.div_ceil(size);
             self.lacking += units.next_multiple_of(size) - units;
             self.size = self.size.max(size);
