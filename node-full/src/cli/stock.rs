@@ -226,7 +226,7 @@ pub(crate) struct SaleArgs {
     #[arg(long, value_name = "WARD")]
     location: Option<String>,
     /// The reason for a return, or for shipping goods that do not fit the order.
-    #[arg(long, alias = "override")]
+    #[arg(long, visible_alias = "override")]
     reason: Option<String>,
     #[command(flatten)]
     late: LateArgs,
