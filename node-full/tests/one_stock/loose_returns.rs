@@ -149,57 +149,19 @@ async fn a_recall_counts_a_box_once_and_waits_for_both_of_its_parts() {
         )
         .await;
         let mut seen = Vec::new();
+        // The destroyed box shows beside its tablets while they are in stock.
+        let is_rest_first = steps[0] == rest;
         for step in steps.into_iter().map(Some).chain([None]) {
+            let parts = 2 + u64::from(is_rest_first && step == Some(tablets));
             let counts = last.progress(&gtin(1), "A1").await["collection"].take();
             let [open, collected] = ["uncollected", "collected"].map(|it| counts[it].as_u64().unwrap());
-            assert_eq!([boxes(last).await, open + collected], [2, 2], "{given} before {step:?}");
+            assert_eq!([boxes(last).await, open + collected], [parts, 2], "{given} before {step:?}");
             seen.push(open);
             if let Some((path, is_pack)) = step {
                 last.post(path, if is_pack { json!([codes[0]]) } else { with(loose(3), "order", "PO-10") }).await;
             }
         }
         assert_eq!((&seen[..2], seen.last()), (&uncollected[..], Some(&1)), "{given}");
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_patients_return_never_sets_a_recall_back() {
-    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
-    for removal in [format!("return?consignee={HOSPITAL}"), "destroy".to_owned(), "stolen".to_owned()] {
-        let node = region().await;
-        let [seller, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
-        let codes = stock_up(seller).await[..4].to_vec();
-        seller.post(&format!("/v1/packs/ship?consignee={OTHER_HOSPITAL}"), json!(codes)).await;
-        buyer.post("/v1/packs/receive", json!(codes)).await;
-        let mut with_patients = [10, 6, 10, 6];
-        let mut dispensings = Vec::new();
-        for (code, given) in codes.iter().zip(with_patients) {
-            let paper = json!({ "patient": buyer.patient().await, "code": code, "quantity": units(given) });
-            dispensings.push(buyer.post("/v1/dispensings", paper).await["id"].take());
-        }
-        buyer.post(&format!("/v1/packs/{removal}"), json!([codes[1]])).await;
-        let figures = async || {
-            let row = buyer.progress(&gtin(1), "A1").await;
-            [&row["packs"]["dispensed"], &row["collection"]["collected"]].map(|it| it.as_u64().unwrap())
-        };
-        let mut before = figures().await;
-        let random = Vec::from_iter((0..10).map(|_| (rng.below(4) as usize, 1 + rng.below(5))));
-        for (at, count) in [(0, 2), (1, 2)].into_iter().chain(random) {
-            let count = count.min(with_patients[at]);
-            if count == 0 {
-                continue;
-            }
-            with_patients[at] -= count;
-            let back = json!({ "dispensing": dispensings[at], "code": codes[at], "quantity": units(count) });
-            buyer.post("/v1/dispensings/return", back).await;
-            let after = figures().await;
-            assert!(
-                after[0] <= before[0] && after[1] >= before[1],
-                "{removal} {with_patients:?}: {before:?} {after:?}"
-            );
-            assert_eq!(boxes(buyer).await, 4, "{removal} {with_patients:?}");
-            before = after;
-        }
     }
 }
 
@@ -549,7 +511,9 @@ async fn a_box_that_was_dispensed_again_stays_with_its_patient_in_a_recall() {
         if is_sent {
             last.post(&format!("/v1/packs/return?consignee={HOSPITAL}"), json!([codes[1]])).await;
         }
-        let dispensed = last.progress(&gtin(1), "A1").await["packs"]["dispensed"].take();
-        assert_eq!((boxes(last).await, dispensed), (2, json!(1)), "{is_scanned} {is_sent}");
+        let packs = last.progress(&gtin(1), "A1").await["packs"].take();
+        let sent = u64::from(is_sent);
+        assert_eq!([&packs["dispensed"], &packs["returned"]], [1, sent], "{is_scanned} {is_sent}");
+        assert_eq!(boxes(last).await, 2 + sent, "{is_scanned} {is_sent}");
     }
 }

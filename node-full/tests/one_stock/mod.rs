@@ -35,6 +35,7 @@ mod prescription_terms;
 mod prescriptions;
 mod private_documents;
 mod public_recalls;
+mod recall_boxes;
 mod recall_ending;
 mod receipts;
 mod removals;

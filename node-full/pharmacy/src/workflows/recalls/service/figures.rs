@@ -6,8 +6,8 @@ use super::{
     recipients::RecipientSearch,
     scope::Scope,
     selection::Selection,
-    split_boxes,
     surplus::{self, OutsideReturns},
+    without_serials,
 };
 use crate::{
     domain::{
@@ -15,7 +15,6 @@ use crate::{
             letters::{medicines::MedicineFinder, orders::Target},
             mixed,
         },
-        stock::counted::service::totals::PackTotals,
         trade::service::orders::transit::{self, Transit},
     },
     workflows::{
@@ -62,7 +61,7 @@ impl Scope {
         let sales = || orders.iter().filter(|it| it.seller == member);
         let in_transit = sales().map(|it| it.outbound + it.returning).sum();
         let counted =
-            with_counted.then(|| count_without_serials(node, (member, self), &mut packs, in_transit)).transpose()?;
+            with_counted.then(|| without_serials::count(node, (member, self), &mut packs, in_transit)).transpose()?;
         if packs.returned > 0 {
             packs.split_returns(surplus::recorded(node, member, self)?);
         }
@@ -70,7 +69,7 @@ impl Scope {
         let mut holder = HolderProgress {
             member: member.0,
             packs,
-            without_serials: counted.map(|(counts, _)| counts),
+            without_serials: counted.as_ref().map(|it| it.counts),
             patients: has_patients.then(|| count_patients(node, records, member, &self.target)).transpose()?,
             collection: Some(Collection::default()),
             disputed_lots: if with_counted { self.disputed_lots(node, member)? } else { Vec::new() },
@@ -79,7 +78,7 @@ impl Scope {
             ..HolderProgress::default()
         };
         if holder.is_affected() {
-            holder.collection = Some(collection::of_member(node, member, self, packs, counted)?);
+            holder.collection = Some(collection::of_member(node, member, self, packs, &counted.unwrap_or_default())?);
         }
         Ok(holder)
     }
@@ -136,7 +135,7 @@ impl CountedReturns {
 
 impl RecallCounts {
     /// Tells apart the returned packs that have left the network.
-    fn split_returns(&mut self, returns: OutsideReturns) {
+    pub(super) fn split_returns(&mut self, returns: OutsideReturns) {
         let surplus = returns.surplus.min(self.returned);
         if surplus > 0 {
             self.returned -= surplus;
@@ -177,41 +176,6 @@ fn count_patients(
         [lost, totals.without_patient.saturating_sub(lost), totals.unidentified]
             .map(|count| (count > 0).then_some(count));
     Ok(PatientProgress { affected: totals.patients, reached: totals.reached, unknown, without_patient, unidentified })
-}
-
-/// Counts the stock without serials, and merges the boxes that it shares with `packs`. Also returns the number of those
-/// that are in stock in two parts.
-fn count_without_serials(
-    node: &Node,
-    (member, scope): (MemberId, &Scope),
-    packs: &mut RecallCounts,
-    in_transit: u64,
-) -> std::result::Result<(RecallCounts, u64), Problem> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let mut totals = PackTotals::default();
-    for (product, lot) in scope.lots() {
-        totals.add(&index, (member, product.clone(), lot.clone()))?;
-    }
-    let split = split_boxes::merge(&index, (member, scope), packs, &mut totals)?;
-    let [returned, destroyed, other, dispensed] = totals.removed;
-    let in_stock = u64::try_from(totals.on_hand).unwrap_or(0);
-    let on_hand =
-        if in_stock > 0 { collection::of_counted(&index, member, scope)?.uncollected.min(in_stock) } else { 0 };
-    let mut counts = RecallCounts {
-        on_hand,
-        quarantined: in_stock - on_hand,
-        in_transit,
-        returned,
-        destroyed,
-        dispensed,
-        other,
-        ..RecallCounts::default()
-    };
-    if counts.returned > 0 {
-        counts.split_returns(surplus::counted(node, member, scope)?);
-    }
-    Ok((counts, split))
 }
 
 /// Maximum number of packs in one report.

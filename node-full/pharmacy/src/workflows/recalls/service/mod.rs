@@ -18,11 +18,11 @@ pub mod review;
 mod scope;
 pub(crate) mod selection;
 pub mod single;
-mod split_boxes;
 mod surplus;
 mod unidentified;
 mod unlinked;
 pub mod unseen;
+mod without_serials;
 
 use crate::{
     domain::{

@@ -112,14 +112,6 @@ pub(crate) fn used_up(
     Ok(dispensed(rows, key, contents, Some(request))?.saturating_sub(released))
 }
 
-/// Sums the units that patients have got from a released box, and have not brought back.
-pub(crate) fn with_patients(index: &LedgerIndex<'_>, key: &(MemberId, PackId)) -> Result<u64> {
-    let Some((product, lot, _)) = RELEASED.get(index.view(), key)? else { return Ok(0) };
-    let contents = own::batch_contents(index.view(), index, &(key.0, product, lot))?;
-    let given = dispensings(index.view(), key)?;
-    Ok(given.iter().map(|it| u64::from(it.amount.saturating_sub(it.returned)) * it.factor(contents)).sum())
-}
-
 /// Lists the counted dispensings under a box's code, without mistakes.
 pub(crate) fn dispensings(rows: &impl Readable, key: &(MemberId, PackId)) -> Result<Vec<Dispensing>> {
     let mut found = Vec::new();

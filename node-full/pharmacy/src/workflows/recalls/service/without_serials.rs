@@ -1,0 +1,204 @@
+//! Counts a member's stock without serials in a recall.
+//!
+//! A box can be in two parts: the pack with its serial, and counted units that a patient has brought back from it or that a
+//! stocktake has found in it. It counts under the way in which its serial has left, or else its first units, and stays there.
+//! While a part is in stock, it counts there too, so nothing that must be collected drops out of the figures.
+
+use super::{journeys::Journeys, scope::Scope, surplus};
+use crate::{
+    domain::{
+        pack_history::{HistoryReader, has_loose_returns},
+        restrictions::{quarantines::is_in_stock, stock_holds, types::HoldReason},
+        stock::counted::service::{
+            batch::Batch,
+            box_units::{BoxTracker, BoxUnits, Exit},
+            surplus::of_pack as surplus_of_pack,
+            totals::{self, PackTotals},
+        },
+    },
+    workflows::recalls::types::progress::RecallCounts,
+};
+use medproof_core::{
+    identity::{MemberId, PackId},
+    leaf::State,
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::problem::Problem;
+use medproof_rules::ItemId;
+use std::collections::BTreeSet;
+
+/// The figures of the stock without serials.
+#[derive(Default)]
+pub(super) struct CountedStock {
+    pub(super) counts: RecallCounts,
+    /// The boxes whose counted units nobody has set aside.
+    pub(super) on_shelf: BTreeSet<PackId>,
+    /// The number of boxes that count as in stock, and also as returned or destroyed.
+    pub(super) partly_collected: u64,
+}
+
+/// The place of a box's serial.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SerialPlace {
+    InStock,
+    Dispensed,
+    Collected,
+    Elsewhere,
+}
+
+/// Counts the stock, and takes the dispensed boxes whose units have come back off `packs`.
+pub(super) fn count(
+    node: &Node,
+    (member, scope): (MemberId, &Scope),
+    packs: &mut RecallCounts,
+    in_transit: u64,
+) -> Result<CountedStock, Problem> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let (mut tracker, places) = split_boxes(&index, member, scope)?;
+    let mut stock = CountedStock::default();
+    stock.counts.in_transit = in_transit;
+    for (product, lot) in scope.lots() {
+        let totals = PackTotals::read(&index, (member, product.clone(), lot.clone()), &mut tracker)?;
+        for (exit, count) in totals.removed {
+            *stock.counts.left_by(exit) += count;
+        }
+        if totals.on_hand > 0 || !totals.boxes.is_empty() {
+            stock.add_on_hand(&totals, &tracker, &Shelf::read(&index, member, &Batch::find(&index, product, lot)?)?);
+        }
+    }
+    for (units, place) in tracker.boxes.iter().zip(places) {
+        stock.add_box(units, place, packs);
+    }
+    let returned_boxes = tracker.boxes.iter().filter(|it| it.has_left(Exit::Returned)).count() as u64;
+    if stock.counts.returned + returned_boxes > 0 {
+        let returns = surplus::counted(node, member, scope)?;
+        // Units that are outside the network must be followed up, even if their box counts elsewhere.
+        stock.counts.returned += returns.surplus.saturating_sub(stock.counts.returned).min(returned_boxes);
+        stock.counts.split_returns(returns);
+    }
+    Ok(stock)
+}
+
+impl CountedStock {
+    /// Shares out the units on a batch's shelves: to boxes without a hold, to the other stock, and last to boxes on hold.
+    fn add_on_hand(&mut self, totals: &PackTotals, tracker: &BoxTracker, shelf: &Shelf) {
+        let boxes = totals.boxes.iter().map(|at| &tracker.boxes[*at]);
+        let (held, free): (Vec<_>, Vec<_>) = boxes.partition(|it| shelf.held_boxes.contains(&it.pack));
+        let rest = self.shelve(&free, shelf.units);
+        let packs = if totals.boxes.is_empty() { shelf.packs } else { rest.div_ceil(shelf.size) }.min(totals.on_hand);
+        self.shelve(&held, rest.saturating_sub(totals.units));
+        self.counts.on_hand += packs;
+        self.counts.quarantined += totals.on_hand - packs;
+    }
+
+    /// Notes that the first of these boxes have `units` on a shelf. Returns those that are left over.
+    fn shelve(&mut self, boxes: &[&BoxUnits], units: u64) -> u64 {
+        boxes.iter().fold(units, |rest, it| {
+            self.on_shelf.extend((rest > 0).then(|| it.pack.clone()));
+            rest.saturating_sub(it.in_stock.unsigned_abs())
+        })
+    }
+
+    fn add_box(&mut self, units: &BoxUnits, place: SerialPlace, packs: &mut RecallCounts) {
+        let is_stocked = units.in_stock > 0 && place != SerialPlace::InStock;
+        let exit = units.exit().filter(|_| place == SerialPlace::Dispensed);
+        if let Some(exit) = exit {
+            *self.counts.left_by(exit) += 1;
+        }
+        if place == SerialPlace::Dispensed && (is_stocked || exit.is_some()) {
+            packs.dispensed = packs.dispensed.saturating_sub(1);
+        }
+        if is_stocked {
+            let RecallCounts { on_hand, quarantined, .. } = &mut self.counts;
+            *(if self.on_shelf.contains(&units.pack) { on_hand } else { quarantined }) += 1;
+            let is_collected = place == SerialPlace::Collected || exit.is_some_and(|it| it != Exit::Lost);
+            self.partly_collected += u64::from(is_collected);
+        }
+    }
+}
+
+impl RecallCounts {
+    fn left_by(&mut self, exit: Exit) -> &mut u64 {
+        match exit {
+            Exit::Returned => &mut self.returned,
+            Exit::WrittenOff => &mut self.destroyed,
+            Exit::Lost => &mut self.other,
+            Exit::Dispensed => &mut self.dispensed,
+        }
+    }
+}
+
+/// Finds the boxes that may have counted units, and the place of each one's serial.
+fn split_boxes(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    scope: &Scope,
+) -> Result<(BoxTracker, Vec<SerialPlace>), Problem> {
+    let (mut tracker, mut places) = (BoxTracker::default(), Vec::new());
+    let mut entries =
+        scope.lots().flat_map(|(code, lot)| totals::of_batch(index.view(), (member, code.clone(), lot.clone())));
+    if entries.next().is_none() {
+        return Ok((tracker, places));
+    }
+    let mut journeys = Journeys::new(index);
+    let mut histories = HistoryReader::new(index);
+    for (product, lots) in &scope.batches {
+        index.each_pack(product, lots, |path, leaf| {
+            if leaf.state == State::Active.into() || leaf.is_taken_back() {
+                return Ok(());
+            }
+            let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else { return Ok(()) };
+            if surplus_of_pack(index.view(), &(member, pack.clone()))? == 0 && !has_loose_returns(index.view(), &pack)?
+            {
+                return Ok(());
+            }
+            let (standing, journey) = (index.pack_standing(path, leaf)?, journeys.read(path)?);
+            let mut figures = RecallCounts::default();
+            if standing.holder == member {
+                *figures.column(standing, &journey) += 1;
+            }
+            places.push(if is_in_stock(index, member, path, leaf)? {
+                SerialPlace::InStock
+            } else if figures.dispensed > 0 {
+                SerialPlace::Dispensed
+            } else if figures.returned + figures.destroyed > 0 || journey.returned_by.contains(&member) {
+                SerialPlace::Collected
+            } else {
+                SerialPlace::Elsewhere
+            });
+            let history = histories.read(&pack)?;
+            tracker.add(member, pack, &history);
+            Ok(())
+        })?;
+    }
+    Ok((tracker, places))
+}
+
+/// The part of a batch that staff have not put on hold.
+#[derive(Default)]
+struct Shelf {
+    packs: u64,
+    units: u64,
+    /// The units of a full pack.
+    size: u64,
+    held_boxes: BTreeSet<PackId>,
+}
+
+impl Shelf {
+    fn read(index: &LedgerIndex<'_>, member: MemberId, batch: &Batch) -> Result<Self, Problem> {
+        let mut shelf = Self { size: 1, ..Self::default() };
+        for site in batch.sites(index.view(), member)? {
+            let stock = batch.stock(index.view(), index, member, site)?;
+            shelf.size = stock.contents.size();
+            let mut holds = stock_holds::at_site(index.view(), &batch.key(member), site, shelf.size)?;
+            // The node places these by itself, so nobody has touched the shelf.
+            holds.retain(|(hold, _)| !matches!(hold.reason, HoldReason::Temperature | HoldReason::Contract));
+            let units = stock.units.saturating_sub(stock_holds::total(&holds));
+            shelf.units += units;
+            shelf.packs += units.div_ceil(shelf.size);
+            shelf.held_boxes.extend(holds.iter().filter_map(|(hold, _)| hold.held_box()));
+        }
+        Ok(shelf)
+    }
+}
