@@ -89,11 +89,11 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
             seller.post(SHIP, goods("A1", 3)).await;
             buyer.post("/v1/goods-in", goods("A1", 3)).await;
         }
-        for _ in 0..30 {
+        for _ in 0..40 {
             let at = rng.below(5) as usize;
             let is_alone = counted == 0 && boxes.iter().filter(|it| it.loose > 0).count() == 1;
             let chosen = &mut boxes[at];
-            if chosen.loose == 0 || (chosen.with_patient > 0 && rng.below(4) == 0) {
+            if chosen.loose == 0 || (chosen.with_patient > 0 && rng.below(2) == 0) {
                 let count = chosen.with_patient.min(1 + rng.below(4));
                 if count > 0 {
                     let back =
@@ -103,23 +103,55 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
                     chosen.loose += count;
                 }
             } else {
-                let line = if is_alone {
-                    json!({ "code": batch_code(&gtin(1), "A1"), "loose_units": 1 + rng.below(chosen.loose) })
+                let is_scanned = !is_alone || rng.below(2) == 0;
+                let is_all = is_scanned && rng.below(2) == 0;
+                let count = if is_all { chosen.loose } else { 1 + rng.below(chosen.loose) };
+                let code = if is_scanned { chosen.code.clone() } else { batch_code(&gtin(1), "A1") };
+                let line = if is_all || count == 10 {
+                    json!({ "code": code, "quantity": 1 })
                 } else {
-                    json!({ "code": chosen.code, "quantity": 1 })
+                    json!({ "code": code, "loose_units": count })
                 };
                 let (route, figure) = [("return", "returned"), ("write-off", "destroyed")][rng.below(2) as usize];
                 let request = json!({ "reason": "Recall", "lines": [line] });
-                let entry = buyer.post(&format!("/v1/stock/{route}"), request).await["entries"][0].take();
+                let booked = buyer.post(&format!("/v1/stock/{route}"), request).await;
+                let entries = booked["entries"].as_array().unwrap();
+                let change = entries.iter().map(|it| it["units"]["change"].as_i64().unwrap()).sum::<i64>();
+                assert_eq!(change, -count.cast_signed(), "{line} of {chosen:?}");
                 // A reversal puts units back under their box's code only if that was scanned.
-                if !is_alone && rng.below(4) == 0 {
-                    buyer.post("/v1/stock/reverse", json!({ "entry": entry["number"], "reason": "Typo" })).await;
+                if is_scanned && rng.below(4) == 0 {
+                    for entry in entries {
+                        buyer.post("/v1/stock/reverse", json!({ "entry": entry["number"], "reason": "Typo" })).await;
+                    }
                 } else {
-                    chosen.loose -= entry["units"]["change"].as_i64().unwrap().unsigned_abs();
+                    chosen.loose -= count;
                     chosen.first_exit.get_or_insert(figure);
                 }
             }
             check(buyer, &boxes, counted).await;
         }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_scanned_box_leaves_with_all_of_its_returns() {
+    for (route, is_released) in [("return", false), ("return", true), ("write-off", false), ("write-off", true)] {
+        let node = region().await;
+        let parties @ [_, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let boxes = dispense_boxes(parties).await;
+        for (at, count) in [(0, 1), (1, 4), (0, 2), (0, 3)] {
+            let back = json!({ "dispensing": boxes[at].dispensing, "code": boxes[at].code, "quantity": units(count) });
+            buyer.post("/v1/dispensings/return", back).await;
+            if is_released && count == 1 {
+                let hold = buyer.get("/v1/stock/quarantine").await["holds"][0]["id"].take();
+                let path = format!("/v1/stock/holds/{}/release", hold.as_str().unwrap());
+                buyer.post(&path, json!({ "reason": "Sealed" })).await;
+            }
+        }
+        let request = json!({ "reason": "Recall", "lines": [{ "code": boxes[0].code, "quantity": 1 }] });
+        let booked = buyer.post(&format!("/v1/stock/{route}"), request).await;
+        let last = booked["entries"].as_array().unwrap().last().unwrap();
+        assert_eq!(last["units"]["balance"], 4, "{route} {is_released}");
+        assert_eq!(buyer.get("/v1/stock/quarantine").await["holds"].as_array().unwrap().len(), 1);
     }
 }

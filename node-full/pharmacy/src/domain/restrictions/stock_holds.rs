@@ -187,11 +187,11 @@ pub(crate) fn box_name(pack: &PackId) -> (String, String) {
 /// Finds a hold that was placed by scanning this counted box.
 pub(crate) fn on_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<StoredHold>> {
     let name = Some(box_name(pack));
-    find(index, (member, &pack.product), |hold| hold.pack == name)
+    Ok(find(index, (member, &pack.product), |hold| hold.pack == name)?.into_iter().next())
 }
 
-/// Finds a hold on units that a patient has brought back in this box.
-pub(crate) fn on_returned_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<StoredHold>> {
+/// Lists the holds on units that patients have brought back in this box. Each return has its own.
+pub(crate) fn on_returned_box(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Vec<StoredHold>> {
     let name = Some(box_name(pack));
     find(index, (member, &pack.product), |hold| hold.returned_box == name)
 }
@@ -200,15 +200,10 @@ fn find(
     index: &LedgerIndex<'_>,
     (member, product): (MemberId, &ProductCode),
     is_wanted: impl Fn(&StoredHold) -> bool,
-) -> Result<Option<StoredHold>> {
-    for product in links::products(index, member, product)? {
-        for hold in HOLDS.under(index.view(), &(member, product)).values() {
-            if hold.as_ref().map_or(true, &is_wanted) {
-                return hold.map(Some);
-            }
-        }
-    }
-    Ok(None)
+) -> Result<Vec<StoredHold>> {
+    let products = links::products(index, member, product)?.into_iter();
+    let holds = products.flat_map(|product| HOLDS.under(index.view(), &(member, product)).values());
+    holds.filter(|hold| hold.as_ref().map_or(true, &is_wanted)).collect()
 }
 
 /// Returns true if the whole batch or medicine is on hold under any of `products`.

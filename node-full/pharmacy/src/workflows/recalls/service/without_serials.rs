@@ -83,7 +83,7 @@ pub(super) fn count(
 impl CountedStock {
     /// Shares out the units on a batch's shelves: to boxes without a hold, to the other stock, and last to boxes on hold.
     fn add_on_hand(&mut self, totals: &PackTotals, tracker: &BoxTracker, shelf: &Shelf) {
-        let boxes = totals.boxes.iter().map(|at| &tracker.boxes[*at]);
+        let boxes = totals.boxes.iter().filter_map(|at| tracker.boxes.get(*at));
         let (held, free): (Vec<_>, Vec<_>) = boxes.partition(|it| shelf.held_boxes.contains(&it.pack));
         let rest = self.shelve(&free, shelf.units);
         let packs = if totals.boxes.is_empty() { shelf.packs } else { rest.div_ceil(shelf.size) }.min(totals.on_hand);

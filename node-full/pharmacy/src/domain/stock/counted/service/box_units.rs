@@ -127,7 +127,7 @@ impl BoxTracker {
 
     /// Ends the replay of a batch, and returns the boxes that have units in it.
     pub(super) fn end_batch(&mut self) -> Vec<usize> {
-        let mut stocked = Vec::from_iter(self.arrivals.drain(..).filter(|at| self.boxes[*at].in_stock > 0));
+        let mut stocked = Vec::from_iter(self.arrivals.drain(..).filter(|at| in_stock(&self.boxes, *at) > 0));
         stocked.sort_unstable();
         stocked.dedup();
         stocked
@@ -142,11 +142,12 @@ impl BoxTracker {
     ) -> Result<Option<usize>> {
         let id = entry.details.dispensing.as_ref();
         if let Some(shares) = id.and_then(|id| self.returns.get_mut(id)) {
-            let fits = |(at, due): &(usize, i64)| if change > 0 { *due > 0 } else { self.boxes[*at].in_stock > 0 };
+            let fits = |(at, due): &(usize, i64)| if change > 0 { *due > 0 } else { in_stock(&self.boxes, *at) > 0 };
             let position = shares.iter().position(fits).unwrap_or(0);
-            let (at, due) = &mut shares[position];
-            *due -= change;
-            return Ok(Some(*at));
+            return Ok(shares.get_mut(position).map(|(at, due)| {
+                *due -= change;
+                *at
+            }));
         }
         let serial = entry.details.serial.as_deref().filter(|_| entry.kind == EntryKind::Adjustment);
         let pack = match id.and_then(|id| from_hex(id)) {
@@ -176,7 +177,7 @@ impl BoxTracker {
     fn take(&mut self, cause: Cause, named: Option<usize>, (units, exit): (i64, Option<Exit>), others: i64) -> i64 {
         let mut shares = Shares::new();
         let mut take_from = |tracker: &mut Self, at: usize, wanted: i64| {
-            let share = wanted.min(tracker.boxes[at].in_stock);
+            let share = wanted.min(in_stock(&tracker.boxes, at));
             tracker.change(at, -share, exit);
             shares.push((at, share));
             share
@@ -186,7 +187,7 @@ impl BoxTracker {
             && let Some(at) = self.arrivals.front().copied()
         {
             taken += take_from(self, at, units - taken - others.max(0));
-            self.arrivals.pop_front_if(|at| self.boxes[*at].in_stock == 0);
+            self.arrivals.pop_front_if(|at| in_stock(&self.boxes, *at) == 0);
         }
         if taken > 0 {
             self.taken.entry(cause).or_default().extend(shares);
@@ -195,7 +196,7 @@ impl BoxTracker {
     }
 
     fn change(&mut self, at: usize, units: i64, exit: Option<Exit>) {
-        let followed = &mut self.boxes[at];
+        let Some(followed) = self.boxes.get_mut(at) else { return };
         if followed.in_stock == 0 && units > 0 {
             self.arrivals.push_back(at);
         }
@@ -206,4 +207,8 @@ impl BoxTracker {
         }
         followed.exits.retain(|(_, left)| *left != 0);
     }
+}
+
+fn in_stock(boxes: &[BoxUnits], at: usize) -> i64 {
+    boxes.get(at).map_or(0, |it| it.in_stock)
 }

@@ -125,8 +125,21 @@ impl JournalWriter<'_> {
 
     /// Limits each hold to the `remaining` units, after held ones have left without naming their hold.
     pub(super) fn limit_holds(&self, batch: &Batch, site: SiteId, remaining: u64) -> Result<(), Problem> {
-        let mut larger = self.holds_at(batch, site)?.into_iter().filter(|(_, held)| *held > remaining);
-        larger.try_for_each(|(hold, _)| self.set_held(batch, site, hold, remaining))
+        // The returns from one box do not overlap, so together they cannot exceed the stock either.
+        let mut box_room = BTreeMap::new();
+        for (hold, held) in self.holds_at(batch, site)? {
+            let key = hold.returned_box.clone().map(|name| (name, hold.reason == HoldReason::Temperature));
+            let kept = key.map_or(held.min(remaining), |key| {
+                let room = box_room.entry(key).or_insert(remaining);
+                let kept = held.min(*room);
+                *room -= kept;
+                kept
+            });
+            if kept < held {
+                self.set_held(batch, site, hold, kept)?;
+            }
+        }
+        Ok(())
     }
 
     /// Adds `units` to the holds that have covered the whole location since `since_ms`, because the units never left it.

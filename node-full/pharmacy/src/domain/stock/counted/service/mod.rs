@@ -10,6 +10,7 @@ pub mod batch;
 pub mod book_holds;
 mod booking;
 pub(crate) mod box_contents;
+mod box_lines;
 pub(crate) mod box_units;
 pub(crate) mod corrections;
 pub(crate) mod delivery_note;

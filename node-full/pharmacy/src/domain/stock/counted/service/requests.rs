@@ -5,23 +5,20 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    location, return_orders, returned_boxes, scan, surplus_boxes, writer,
+    box_lines::{self, ReturnedBox},
+    location, return_orders, scan, writer,
 };
 use crate::domain::{
     controlled,
-    medicines::service::own,
-    restrictions::stock_holds::{self, StoredHold},
-    scanned,
+    restrictions::stock_holds,
     stock::counted::types::{
         EntryKind, JournalEntry, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest,
     },
     stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
-use medproof_core::identity::{MemberId, PackId};
-use medproof_ledger::{index::LedgerIndex, items::ItemReference, local_changes::LocalChange, node::Node};
+use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
-use medproof_rules::body::SiteId;
 use std::collections::BTreeSet;
 
 /// Books a move.
@@ -129,6 +126,8 @@ pub fn return_with_warning(
 }
 
 /// Like [`resolve`], where the code of a box that a patient has brought back means the units in it.
+///
+/// A box with several holds needs a line for each. The further ones come last, so that the others keep their positions.
 pub(crate) fn resolve_leaving(
     node: &Node,
     origin: Booking<'_>,
@@ -137,64 +136,27 @@ pub(crate) fn resolve_leaving(
 ) -> Result<Vec<BookedLine>, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let (mut boxes, mut named) = (Vec::new(), Vec::new());
+    let site = place.map(|_| location(node, origin.member, place)).transpose()?;
+    let (mut boxes, mut named, mut further) = (Vec::new(), Vec::new(), Vec::new());
     for line in lines.iter().take(MAX_LINES + 1) {
-        let (returned, found) = returned_box_line(&index, origin.member, line)?.unzip();
+        let mut parts = box_lines::read(&index, origin.member, line, site)?.into_iter();
+        let (returned, found) = parts.next().unzip();
         boxes.push(returned);
         named.push(found.unwrap_or_else(|| line.clone()));
+        further.extend(parts);
     }
-    let resolved = resolve(node, origin, place, &named)?.into_iter().zip(boxes);
+    let (further_boxes, further): (Vec<_>, Vec<_>) = further.into_iter().unzip();
+    let mut resolved = resolve(node, origin, place, &named)?;
+    for lines in further.chunks(MAX_LINES) {
+        resolved.extend(resolve(node, origin, place, lines)?);
+    }
     let of_box = |(line, returned): (BookedLine, Option<ReturnedBox>)| match returned {
-        Some((pack, site)) => {
-            BookedLine { scanned_box: Some(pack), site: site.filter(|_| place.is_none()).unwrap_or(line.site), ..line }
+        Some((pack, found)) => {
+            BookedLine { scanned_box: Some(pack), site: site.or(found).unwrap_or(line.site), ..line }
         }
         None => line,
     };
-    Ok(resolved.map(of_box).collect())
-}
-
-/// A box with counted units, and its location if that is known.
-type ReturnedBox = (PackId, Option<SiteId>);
-
-/// Names the units of a returned box by their batch and hold. One pack means all of them.
-fn returned_box_line(
-    index: &LedgerIndex<'_>,
-    member: MemberId,
-    line: &RequestLine,
-) -> Result<Option<(ReturnedBox, RequestLine)>, Problem> {
-    let scan = line.code.as_deref().filter(|_| line.product.is_none()).map(|code| scanned::subject(index, code));
-    let Some(Ok(ItemReference::Pack(pack))) = scan else { return Ok(None) };
-    let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
-    let held = stock_holds::on_returned_box(index, member, &pack)?
-        .filter(|it| line.hold.as_ref().is_none_or(|id| *id == it.id));
-    let (batch, units, hold, site) = match held {
-        Some(StoredHold { id, lot: Some(lot), part: Some(part), .. }) => {
-            let Some(batch) = scan::in_stock(index, member, &pack.product, Some(&names::lot(&lot)?))?.pop() else {
-                return Ok(None);
-            };
-            let units = part.units(own::batch_contents(index.view(), index, &batch.key(member))?.size());
-            (batch, units, Some(id), Some(SiteId(part.site)))
-        }
-        _ => match returned_boxes::available(index, member, &pack, None)? {
-            Some((batch, units)) => {
-                let site = surplus_boxes::known_site(index.view(), &(member, pack.clone()), &batch)?;
-                let on_box = stock_holds::on_box(index, member, &pack)?.map(|it| it.id);
-                (batch, units, line.hold.clone().or(on_box), site)
-            }
-            None => return Ok(None),
-        },
-    };
-    let is_opened = units < own::batch_contents(index.view(), index, &batch.key(member))?.size();
-    let rest = u32::try_from(units).ok().filter(|_| is_opened && line.quantity == 1 && line.loose_units.is_none());
-    let named = RequestLine {
-        code: None,
-        product: Some(names::product_text(&batch.product)),
-        lot: Some(batch.lot.as_str().to_owned()),
-        quantity: if rest.is_some() { 0 } else { line.quantity },
-        loose_units: rest.or(line.loose_units),
-        hold,
-    };
-    Ok(Some(((pack, site), named)))
+    Ok(resolved.into_iter().zip(boxes.into_iter().chain(further_boxes.into_iter().map(Some))).map(of_box).collect())
 }
 
 /// Finds the batch of each line.

@@ -87,7 +87,8 @@ pub(crate) fn available(
 
 /// Returns true if a box has counted units in it, on hold or released.
 pub(crate) fn has_units(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
-    Ok(available(index, member, pack, None)?.is_some() || stock_holds::on_returned_box(index, member, pack)?.is_some())
+    Ok(available(index, member, pack, None)?.is_some()
+        || !stock_holds::on_returned_box(index, member, pack)?.is_empty())
 }
 
 /// Sums the counted units that were dispensed under a box's code, apart from those of `request`.
