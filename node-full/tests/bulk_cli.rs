@@ -31,7 +31,7 @@ fn an_own_preparation_reaches_its_patient_and_survives_a_restore() {
     json(&cli, &format!("stock return {batch} --quantity 2"));
     let patient = json(&cli, "patient add --family Example")["id"].as_str().unwrap().to_owned();
     let warned = text(&cli, &format!("patient dispense {patient} {batch} --amount 11 --location Dermatology"));
-    assert!(warned.contains("as an adjustment: 1."), "{warned}");
+    assert!(warned.contains("packs affected: 1."), "{warned}");
     let listed = json(&cli, &format!("stock dispensings {batch}"));
     json(&cli, &format!("stock undo {} --amount 3", listed["dispensings"][0]["id"].as_str().unwrap()));
     json(&cli, "stock anchor");
