@@ -90,5 +90,14 @@ fn booked_line(planned: &PlannedLine) -> Option<BookedLine> {
     let (product, lot, packs) =
         planned.contents.first().filter(|_| matches!(planned.outcome, Ok(ReceiptAction::Count)))?.clone();
     let amount = Amount { packs: packs.into(), loose: planned.loose };
-    Some(BookedLine { product, lot, site: planned.site, amount, expiry: None, hold: None, scanned_box: None })
+    Some(BookedLine {
+        product,
+        lot,
+        site: planned.site,
+        amount,
+        expiry: None,
+        hold: None,
+        scanned_box: None,
+        item: None,
+    })
 }

@@ -53,11 +53,13 @@ pub struct BookedLine {
     pub(crate) hold: Option<String>,
     /// The box that was scanned to name the batch.
     pub(crate) scanned_box: Option<PackId>,
+    /// The index of the request's line, if that may have been split into several.
+    pub(crate) item: Option<usize>,
 }
 
 impl From<StockLine> for BookedLine {
     fn from(StockLine { product, lot, site, quantity, expiry }: StockLine) -> Self {
-        Self { product, lot, site, amount: Amount::packs(quantity), expiry, hold: None, scanned_box: None }
+        Self { product, lot, site, amount: Amount::packs(quantity), expiry, hold: None, scanned_box: None, item: None }
     }
 }
 
@@ -365,7 +367,7 @@ pub(super) fn append_lines(
     lines: &[impl Line],
     mut book: impl FnMut(&mut JournalWriter<'_>, &Batch, &BookedLine) -> Result<(), Problem>,
 ) -> Result<(), Problem> {
-    for (item, line) in lines.iter().cloned().map(Into::<BookedLine>::into).enumerate() {
+    for (item, line) in numbered(lines) {
         let batch = Batch::find(&journal.index, &line.product, &line.lot);
         batch.and_then(|batch| book(journal, &batch, &line)).map_err(|problem| problem.extra("item", item))?;
         line.scanned_box
@@ -373,6 +375,11 @@ pub(super) fn append_lines(
             .try_for_each(|pack| boxes::remember(journal.tx, journal.booking.member, pack, &line.lot))?;
     }
     Ok(())
+}
+
+/// Pairs each line with its index in the request.
+pub(super) fn numbered(lines: &[impl Line]) -> impl Iterator<Item = (usize, BookedLine)> {
+    lines.iter().cloned().map(Into::<BookedLine>::into).enumerate().map(|(at, line)| (line.item.unwrap_or(at), line))
 }
 
 fn with_reason(reason: &str) -> Result<EntryDetails, Problem> {

@@ -13,7 +13,7 @@ use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
 
 /// A box with counted units, and their location if that is known.
-pub(super) type ReturnedBox = (PackId, Option<SiteId>);
+type ReturnedBox = (PackId, Option<SiteId>);
 
 /// The units in a box that are under one hold, or that have been released.
 struct Part {

@@ -5,8 +5,7 @@ use super::{
     batch::{Amount, Batch},
     booking,
     booking::{Booked, BookedLine},
-    box_lines::{self, ReturnedBox},
-    location, return_orders, scan, writer,
+    box_lines, location, return_orders, scan, writer,
 };
 use crate::domain::{
     controlled,
@@ -17,8 +16,10 @@ use crate::domain::{
     stock::late::LateEntry,
     trade::service::orders::receipts::Purchase,
 };
+use medproof_core::identity::MemberId;
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::api::{invalid, names, problem::Problem, warning::Warning};
+use medproof_rules::body::SiteId;
 use std::collections::BTreeSet;
 
 /// Books a move.
@@ -125,38 +126,27 @@ pub fn return_with_warning(
     Ok((entries, is_unannounced.then_some(Warning::ReturnedWithoutOrder)))
 }
 
-/// Like [`resolve`], where the code of a box that a patient has brought back means the units in it.
-///
-/// A box with several holds needs a line for each. The further ones come last, so that the others keep their positions.
+/// Like [`resolve`], where the code of a box that a patient has brought back means the units in it. A box with several holds
+/// gets a line for each.
 pub(crate) fn resolve_leaving(
     node: &Node,
     origin: Booking<'_>,
     place: Option<&str>,
     lines: &[RequestLine],
 ) -> Result<Vec<BookedLine>, Problem> {
-    let view = node.view();
-    let index = LedgerIndex::new(&view);
-    let site = place.map(|_| location(node, origin.member, place)).transpose()?;
-    let (mut boxes, mut named, mut further) = (Vec::new(), Vec::new(), Vec::new());
-    for line in lines.iter().take(MAX_LINES + 1) {
-        let mut parts = box_lines::read(&index, origin.member, line, site)?.into_iter();
-        let (returned, found) = parts.next().unzip();
-        boxes.push(returned);
-        named.push(found.unwrap_or_else(|| line.clone()));
-        further.extend(parts);
-    }
-    let (further_boxes, further): (Vec<_>, Vec<_>) = further.into_iter().unzip();
-    let mut resolved = resolve(node, origin, place, &named)?;
-    for lines in further.chunks(MAX_LINES) {
-        resolved.extend(resolve(node, origin, place, lines)?);
-    }
-    let of_box = |(line, returned): (BookedLine, Option<ReturnedBox>)| match returned {
-        Some((pack, found)) => {
-            BookedLine { scanned_box: Some(pack), site: site.or(found).unwrap_or(line.site), ..line }
+    let resolved = map_lines(node, (origin.member, place), lines, |index, site, (item, line)| {
+        let named_site = place.and(Some(site));
+        let book = |line: &RequestLine| -> Result<BookedLine, Problem> {
+            Ok(BookedLine { item: Some(item), ..resolve_line(index, (origin.member, site), line)? })
+        };
+        let mut parts = Vec::new();
+        for ((pack, found), part) in box_lines::read(index, origin.member, line, named_site)? {
+            let site = named_site.or(found).unwrap_or(site);
+            parts.push(BookedLine { scanned_box: Some(pack), site, ..book(&part)? });
         }
-        None => line,
-    };
-    Ok(resolved.into_iter().zip(boxes.into_iter().chain(further_boxes.into_iter().map(Some))).map(of_box).collect())
+        Ok(if parts.is_empty() { vec![book(line)?] } else { parts })
+    })?;
+    Ok(resolved.concat())
 }
 
 /// Finds the batch of each line.
@@ -166,23 +156,39 @@ pub(crate) fn resolve(
     place: Option<&str>,
     lines: &[RequestLine],
 ) -> Result<Vec<BookedLine>, Problem> {
+    map_lines(node, (origin.member, place), lines, |index, site, (_, line)| {
+        resolve_line(index, (origin.member, site), line)
+    })
+}
+
+/// Checks the number of lines and their location, and converts each line. An error names its line.
+fn map_lines<T>(
+    node: &Node,
+    (member, place): (MemberId, Option<&str>),
+    lines: &[RequestLine],
+    convert: impl Fn(&LedgerIndex<'_>, SiteId, (usize, &RequestLine)) -> Result<T, Problem>,
+) -> Result<Vec<T>, Problem> {
     if !(1..=MAX_LINES).contains(&lines.len()) {
         return Err(invalid::parameter("lines").because("invalid.stock-lines").with("max", MAX_LINES));
     }
-    let (site, view) = (location(node, origin.member, place)?, node.view());
+    let (site, view) = (location(node, member, place)?, node.view());
     let index = LedgerIndex::new(&view);
-    let stock_line = |line: &RequestLine| -> Result<BookedLine, Problem> {
-        let named = line.name().find_counted(&index, origin.member, site)?;
-        let amount = Amount { packs: line.quantity, loose: line.loose_units.unwrap_or(0).into() };
-        let unrecorded = line.name().code.map(|code| scan::unrecorded_pack(&index, code)).transpose()?.flatten();
-        let scanned_box = unrecorded.map(|(pack, _)| pack);
-        let on_box =
-            scanned_box.as_ref().map(|pack| stock_holds::on_box(&index, origin.member, pack)).transpose()?.flatten();
-        let hold = line.hold.clone().or(on_box.map(|hold| hold.id));
-        let Batch { product, lot, .. } = named.batch;
-        Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold, scanned_box })
-    };
-    lines.iter().enumerate().map(|(item, line)| stock_line(line).map_err(|error| error.extra("item", item))).collect()
+    lines.iter().enumerate().map(|line| convert(&index, site, line).map_err(|it| it.extra("item", line.0))).collect()
+}
+
+fn resolve_line(
+    index: &LedgerIndex<'_>,
+    (member, site): (MemberId, SiteId),
+    line: &RequestLine,
+) -> Result<BookedLine, Problem> {
+    let named = line.name().find_counted(index, member, site)?;
+    let amount = Amount { packs: line.quantity, loose: line.loose_units.unwrap_or(0).into() };
+    let unrecorded = line.name().code.map(|code| scan::unrecorded_pack(index, code)).transpose()?.flatten();
+    let scanned_box = unrecorded.map(|(pack, _)| pack);
+    let on_box = scanned_box.as_ref().map(|pack| stock_holds::on_box(index, member, pack)).transpose()?.flatten();
+    let hold = line.hold.clone().or(on_box.map(|hold| hold.id));
+    let Batch { product, lot, .. } = named.batch;
+    Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold, scanned_box, item: None })
 }
 
 const MAX_LINES: usize = 1_000;

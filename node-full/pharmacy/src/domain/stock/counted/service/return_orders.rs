@@ -3,7 +3,7 @@
 use super::{
     Delivery,
     batch::{Amount, Batch},
-    booking::{BookedLine, append_return},
+    booking::{BookedLine, append_return, numbered},
     totals,
     writer::JournalWriter,
 };
@@ -203,7 +203,7 @@ pub(super) fn require_ordered(
     lines: &[BookedLine],
 ) -> Result<(), Problem> {
     let member = journal.booking.member;
-    for (item, line) in lines.iter().enumerate() {
+    for (item, ref line) in numbered(lines) {
         let entries = journal.live_entries(&Batch::find(&journal.index, &line.product, &line.lot)?)?.into_iter();
         let receipts = entries.filter(|it| it.kind == EntryKind::Receipt);
         let orders = receipts.map(|it| order_of(journal.tx, member, it)).collect::<Result<Vec<_>, _>>()?;
@@ -249,11 +249,9 @@ pub(super) fn append(
         let is_done = is_empty(rest.amount) && !is_empty(line.amount);
         if is_done { Ok(()) } else { append_return(journal, delivery, reason, &[rest], late) }
     };
-    lines
-        .iter()
+    numbered(lines)
         .zip(found)
-        .enumerate()
-        .try_for_each(|(item, (line, it))| book(line, it).map_err(|problem| problem.extra("item", item)))
+        .try_for_each(|((item, line), it)| book(&line, it).map_err(|problem| problem.extra("item", item)))
 }
 
 /// Books a return under an order, and lists the packs that it takes off that order. An opened pack is one of them only if
@@ -265,7 +263,7 @@ pub(super) fn append_under(
     lines: &[BookedLine],
 ) -> Result<Vec<(ProductCode, u32)>, Problem> {
     let mut goods = Vec::new();
-    for (item, line) in lines.iter().enumerate() {
+    for (item, ref line) in numbered(lines) {
         let batch = Batch::find(&journal.index, &line.product, &line.lot).map_err(|it| it.extra("item", item))?;
         let before = purchase.sent_packs(journal.tx, &batch.product, &batch.lot)?;
         append_return(journal, delivery, reason, std::slice::from_ref(line), late)
