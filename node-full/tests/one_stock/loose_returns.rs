@@ -133,7 +133,7 @@ async fn boxes(staff: Staff<'_>) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_recall_counts_a_box_once_and_waits_for_both_of_its_parts() {
+async fn a_recall_collects_a_box_once_and_waits_for_both_of_its_parts() {
     let rest = ("/v1/packs/destroy", true);
     let tablets = ("/v1/stock/return", false);
     for (given, steps, uncollected) in
@@ -149,10 +149,10 @@ async fn a_recall_counts_a_box_once_and_waits_for_both_of_its_parts() {
         )
         .await;
         let mut seen = Vec::new();
-        // The destroyed box shows beside its tablets while they are in stock.
+        // The destroyed box shows beside its tablets while they are in stock, and the dispensed one while its patient has some.
         let is_rest_first = steps[0] == rest;
         for step in steps.into_iter().map(Some).chain([None]) {
-            let parts = 2 + u64::from(is_rest_first && step == Some(tablets));
+            let parts = 2 + u64::from(given == 10 || (is_rest_first && step == Some(tablets)));
             let counts = last.progress(&gtin(1), "A1").await["collection"].take();
             let [open, collected] = ["uncollected", "collected"].map(|it| counts[it].as_u64().unwrap());
             assert_eq!([boxes(last).await, open + collected], [parts, 2], "{given} before {step:?}");

@@ -1,7 +1,9 @@
 //! Compares a recall's figures with a model, while patients bring back units from boxes with serials.
 
 use super::{
-    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin, region, units,
+    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin,
+    late::as_of_now,
+    region, units,
     wholesale::{SHIP, goods, order_counted, stock_up},
 };
 use crate::rng::{SeededRng, env_or};
@@ -13,6 +15,8 @@ const FIGURES: [&str; 4] = ["returned", "destroyed", "other", "dispensed"];
 struct ModelBox {
     code: String,
     dispensing: Value,
+    /// Whether it was dispensed in full.
+    is_emptied: bool,
     with_patient: u64,
     /// The units that have come back and are in stock.
     loose: u64,
@@ -23,10 +27,11 @@ struct ModelBox {
 }
 
 impl ModelBox {
-    fn figure(&self) -> Option<&'static str> {
-        match self.serial {
-            Some("dispensed") => self.first_exit.or(self.serial.filter(|_| self.loose == 0)),
-            serial => serial,
+    fn counts_as(&self, figure: &str) -> bool {
+        match (figure, self.serial) {
+            ("dispensed", _) => self.is_emptied && self.with_patient > 0,
+            (_, Some("dispensed")) => self.first_exit == Some(figure),
+            (_, serial) => serial == Some(figure),
         }
     }
 
@@ -40,12 +45,12 @@ async fn check(staff: Staff<'_>, boxes: &[ModelBox], counted: u64) {
     let row = staff.progress(&gtin(1), "A1").await;
     let sum = |name: &str| row["packs"][name].as_u64().unwrap() + row["without_serials"][name].as_u64().unwrap();
     let count = |is_wanted: &dyn Fn(&ModelBox) -> bool| boxes.iter().filter(|it| is_wanted(it)).count() as u64;
-    assert_eq!(FIGURES.map(sum), FIGURES.map(|name| count(&|it| it.figure() == Some(name))), "{boxes:#?}");
+    assert_eq!(FIGURES.map(sum), FIGURES.map(|name| count(&|it| it.counts_as(name))), "{boxes:#?}");
     let on_shelf = count(&|it| it.serial.is_none());
     let in_stock = count(&ModelBox::is_in_stock);
     assert_eq!([sum("on_hand"), sum("quarantined")], [on_shelf + counted, in_stock - on_shelf], "{boxes:#?}");
     let collected =
-        count(&|it| it.serial.is_some() && (it.loose > 0 || matches!(it.figure(), Some("returned" | "destroyed"))));
+        count(&|it| it.serial.is_some() && (it.loose > 0 || it.counts_as("returned") || it.counts_as("destroyed")));
     let collection = [&row["collection"]["uncollected"], &row["collection"]["collected"]];
     assert_eq!(collection, [on_shelf + counted, collected], "{boxes:#?}");
 }
@@ -72,7 +77,8 @@ async fn dispense_boxes([seller, buyer]: [Staff<'_>; 2]) -> Vec<ModelBox> {
         if let Some(action) = action {
             buyer.post(&format!("/v1/packs/{action}"), json!([code])).await;
         }
-        boxes.push(ModelBox { code, dispensing, with_patient, loose: 0, serial, first_exit: None });
+        let is_emptied = with_patient == 10;
+        boxes.push(ModelBox { code, dispensing, is_emptied, with_patient, loose: 0, serial, first_exit: None });
     }
     boxes
 }
@@ -102,6 +108,10 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
                     chosen.with_patient -= count;
                     chosen.loose += count;
                 }
+            } else if matches!(chosen.serial, None | Some("dispensed")) && rng.below(8) == 0 {
+                buyer.post("/v1/packs/destroy", json!([chosen.code])).await;
+                chosen.serial = Some("destroyed");
+                chosen.loose = if chosen.is_emptied { 0 } else { chosen.loose };
             } else {
                 let is_scanned = !is_alone || rng.below(2) == 0;
                 let is_all = is_scanned && rng.below(2) == 0;
@@ -114,7 +124,8 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
                 };
                 let (route, figure) = [("return", "returned"), ("write-off", "destroyed")][rng.below(2) as usize];
                 let request = json!({ "reason": "Recall", "lines": [line] });
-                let booked = buyer.post(&format!("/v1/stock/{route}"), request).await;
+                let path = format!("/v1/stock/{route}");
+                let booked = buyer.post(&if rng.below(4) == 0 { as_of_now(&node, &path) } else { path }, request).await;
                 let entries = booked["entries"].as_array().unwrap();
                 let change = entries.iter().map(|it| it["units"]["change"].as_i64().unwrap()).sum::<i64>();
                 assert_eq!(change, -count.cast_signed(), "{line} of {chosen:?}");
@@ -130,6 +141,56 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
             }
             check(buyer, &boxes, counted).await;
         }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn units_that_leave_with_their_serial_are_not_taken_from_another_box() {
+    // The box, the way in which it leaves, and its figure. The last box is open, and a count finds two more units in it.
+    let sent_back = format!("return?consignee={HOSPITAL}");
+    let stories =
+        [(1, "destroy", "destroyed"), (4, "destroy", "destroyed"), (4, &sent_back, "returned"), (4, "stolen", "other")];
+    for (at, action, figure) in stories {
+        let node = region().await;
+        let parties @ [_, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+        let mut boxes = dispense_boxes(parties).await;
+        let number = buyer.post("/v1/stocktakes", json!({})).await["number"].take();
+        let opened = json!({ "opened": [{ "code": boxes[4].code, "left": 6 }] });
+        buyer.post(&format!("/v1/stocktakes/{number}/count"), opened).await;
+        buyer.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Monthly" })).await;
+        order_counted(&node).await;
+        parties[0].post(SHIP, goods("A1", 3)).await;
+        buyer.post("/v1/goods-in", goods("A1", 3)).await;
+        for (it, count) in boxes.iter_mut().zip([2, 3]) {
+            let back = json!({ "dispensing": it.dispensing, "code": it.code, "quantity": units(count) });
+            buyer.post("/v1/dispensings/return", back).await;
+            it.with_patient -= count;
+            it.loose += count;
+        }
+        buyer.post("/v1/wards", json!({ "name": "ICU" })).await;
+        buyer.post("/v1/stock/move", json!({ "to": "ICU", "lines": goods("A1", 1)["lines"] })).await;
+        check(buyer, &boxes, 3).await;
+        buyer.post(&format!("/v1/packs/{action}"), json!([boxes[at].code])).await;
+        (boxes[at].serial, boxes[at].loose) = (Some(figure), 0);
+        assert_eq!(buyer.balanced_units(&gtin(1)).await, if at == 1 { 38 } else { 35 }, "{action}");
+        check(buyer, &boxes, 3).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_error_names_the_line_of_a_box_with_several_returns() {
+    let node = region().await;
+    let parties @ [_, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let boxes = dispense_boxes(parties).await;
+    for count in [1, 2] {
+        let back = json!({ "dispensing": boxes[0].dispensing, "code": boxes[0].code, "quantity": units(count) });
+        buyer.post("/v1/dispensings/return", back).await;
+    }
+    let lines =
+        json!([{ "code": boxes[0].code, "quantity": 1 }, { "code": batch_code(&gtin(1), "A1"), "quantity": 9 }]);
+    for route in ["return", "write-off"] {
+        let refused = buyer.send(&format!("/v1/stock/{route}"), &json!({ "reason": "Recall", "lines": lines })).await;
+        assert_eq!(refused.json()["item"], 1, "{}", refused.text());
     }
 }
 

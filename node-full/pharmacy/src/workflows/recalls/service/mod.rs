@@ -17,6 +17,7 @@ pub mod responses;
 pub mod review;
 mod scope;
 pub(crate) mod selection;
+mod shelf;
 pub mod single;
 mod surplus;
 mod unidentified;

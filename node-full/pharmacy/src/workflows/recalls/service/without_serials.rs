@@ -3,12 +3,13 @@
 //! A box can be in two parts: the pack with its serial, and counted units that a patient has brought back from it or that a
 //! stocktake has found in it. It counts under the way in which its serial has left, or else its first units, and stays there.
 //! While a part is in stock, it counts there too, so nothing that must be collected drops out of the figures.
+//! A box that was dispensed in full also counts as dispensed, until all of it has come back.
 
-use super::{journeys::Journeys, scope::Scope, surplus};
+use super::{journeys::Journeys, scope::Scope, shelf::Shelf, surplus};
 use crate::{
     domain::{
         pack_history::{HistoryReader, has_loose_returns},
-        restrictions::{quarantines::is_in_stock, stock_holds, types::HoldReason},
+        restrictions::quarantines::is_in_stock,
         stock::counted::service::{
             batch::Batch,
             box_units::{BoxTracker, BoxUnits, Exit},
@@ -42,11 +43,13 @@ pub(super) struct CountedStock {
 enum SerialPlace {
     InStock,
     Dispensed,
+    /// Destroyed after it was dispensed in full.
+    EmptiedAndDestroyed,
     Collected,
     Elsewhere,
 }
 
-/// Counts the stock, and takes the dispensed boxes whose units have come back off `packs`.
+/// Counts the stock, and takes the dispensed boxes that have come back in full off `packs`.
 pub(super) fn count(
     node: &Node,
     (member, scope): (MemberId, &Scope),
@@ -67,10 +70,11 @@ pub(super) fn count(
             stock.add_on_hand(&totals, &tracker, &Shelf::read(&index, member, &Batch::find(&index, product, lot)?)?);
         }
     }
-    for (units, place) in tracker.boxes.iter().zip(places) {
+    let boxes = tracker.finish();
+    for (units, place) in boxes.iter().zip(places) {
         stock.add_box(units, place, packs);
     }
-    let returned_boxes = tracker.boxes.iter().filter(|it| it.has_left(Exit::Returned)).count() as u64;
+    let returned_boxes = boxes.iter().filter(|it| it.has_left(Exit::Returned)).count() as u64;
     if stock.counts.returned + returned_boxes > 0 {
         let returns = surplus::counted(node, member, scope)?;
         // Units that are outside the network must be followed up, even if their box counts elsewhere.
@@ -106,13 +110,18 @@ impl CountedStock {
         if let Some(exit) = exit {
             *self.counts.left_by(exit) += 1;
         }
-        if place == SerialPlace::Dispensed && (is_stocked || exit.is_some()) {
-            packs.dispensed = packs.dispensed.saturating_sub(1);
+        match (place, units.with_patients > 0) {
+            (SerialPlace::Dispensed, false) if is_stocked || exit.is_some() => {
+                packs.dispensed = packs.dispensed.saturating_sub(1);
+            }
+            (SerialPlace::EmptiedAndDestroyed, true) => packs.dispensed += 1,
+            _ => {}
         }
         if is_stocked {
             let RecallCounts { on_hand, quarantined, .. } = &mut self.counts;
             *(if self.on_shelf.contains(&units.pack) { on_hand } else { quarantined }) += 1;
-            let is_collected = place == SerialPlace::Collected || exit.is_some_and(|it| it != Exit::Lost);
+            let is_collected = matches!(place, SerialPlace::Collected | SerialPlace::EmptiedAndDestroyed)
+                || exit.is_some_and(|it| it != Exit::Lost);
             self.partly_collected += u64::from(is_collected);
         }
     }
@@ -158,47 +167,21 @@ fn split_boxes(
             if standing.holder == member {
                 *figures.column(standing, &journey) += 1;
             }
+            let history = histories.read(&pack)?;
             places.push(if is_in_stock(index, member, path, leaf)? {
                 SerialPlace::InStock
             } else if figures.dispensed > 0 {
                 SerialPlace::Dispensed
+            } else if figures.destroyed > 0 && history.taken >= history.full {
+                SerialPlace::EmptiedAndDestroyed
             } else if figures.returned + figures.destroyed > 0 || journey.returned_by.contains(&member) {
                 SerialPlace::Collected
             } else {
                 SerialPlace::Elsewhere
             });
-            let history = histories.read(&pack)?;
             tracker.add(member, pack, &history);
             Ok(())
         })?;
     }
     Ok((tracker, places))
-}
-
-/// The part of a batch that staff have not put on hold.
-#[derive(Default)]
-struct Shelf {
-    packs: u64,
-    units: u64,
-    /// The units of a full pack.
-    size: u64,
-    held_boxes: BTreeSet<PackId>,
-}
-
-impl Shelf {
-    fn read(index: &LedgerIndex<'_>, member: MemberId, batch: &Batch) -> Result<Self, Problem> {
-        let mut shelf = Self { size: 1, ..Self::default() };
-        for site in batch.sites(index.view(), member)? {
-            let stock = batch.stock(index.view(), index, member, site)?;
-            shelf.size = stock.contents.size();
-            let mut holds = stock_holds::at_site(index.view(), &batch.key(member), site, shelf.size)?;
-            // The node places these by itself, so nobody has touched the shelf.
-            holds.retain(|(hold, _)| !matches!(hold.reason, HoldReason::Temperature | HoldReason::Contract));
-            let units = stock.units.saturating_sub(stock_holds::total(&holds));
-            shelf.units += units;
-            shelf.packs += units.div_ceil(shelf.size);
-            shelf.held_boxes.extend(holds.iter().filter_map(|(hold, _)| hold.held_box()));
-        }
-        Ok(shelf)
-    }
 }

@@ -50,6 +50,8 @@ impl Exit {
 pub(crate) struct BoxUnits {
     pub(crate) pack: PackId,
     pub(crate) in_stock: i64,
+    /// The units that the member has dispensed from it, also for a second time, and that have not come back.
+    pub(crate) with_patients: i64,
     /// The units that have left in each way, in the order of its first use.
     exits: Vec<(Exit, i64)>,
 }
@@ -93,11 +95,13 @@ impl BoxTracker {
     /// Adds a box to follow.
     pub(crate) fn add(&mut self, member: MemberId, pack: PackId, history: &DispensingHistory) {
         let at = self.boxes.len();
-        for dispensing in history.dispensings.iter().filter(|it| it.head.member == member && it.returned > 0) {
+        let dispensings = || history.dispensings.iter().filter(|it| it.head.member == member);
+        for dispensing in dispensings().filter(|it| it.returned > 0) {
             self.returns.entry(to_hex(&dispensing.id.0)).or_default().push((at, dispensing.returned.into()));
         }
         self.by_serial.insert(pack.serial.as_str().to_owned(), at);
-        self.boxes.push(BoxUnits { pack, in_stock: 0, exits: Vec::new() });
+        let with_patients = dispensings().map(|it| i64::from(it.outstanding())).sum();
+        self.boxes.push(BoxUnits { pack, in_stock: 0, with_patients, exits: Vec::new() });
     }
 
     /// Applies an entry that changes the stock by `change` units, while `others` are in no box. Returns the boxes' share.
@@ -112,12 +116,14 @@ impl BoxTracker {
             return Ok(0);
         }
         let exit = Exit::of(entry);
+        // Units that leave together with their serial have it as their reason.
+        let with_serial = entry.details.reason.as_ref().and_then(|it| self.by_serial.get(it).copied());
         let cause = match &entry.details.dispensing {
             Some(id) if exit == Some(Exit::Dispensed) => Cause::Dispensing(id.clone()),
-            _ if exit == Some(Exit::Lost) => Cause::Stocktake,
+            _ if exit == Some(Exit::Lost) && with_serial.is_none() => Cause::Stocktake,
             _ => Cause::Entry(Correction::root(rows, member, entry.number)?),
         };
-        let named = self.named_box(rows, member, entry, change)?;
+        let named = self.named_box(rows, member, entry, change)?.or(with_serial.filter(|_| change < 0));
         Ok(if change > 0 {
             self.put(&cause, named, (change, exit))
         } else {
@@ -131,6 +137,15 @@ impl BoxTracker {
         stocked.sort_unstable();
         stocked.dedup();
         stocked
+    }
+
+    /// Ends the replay, and returns the boxes in the order in which they were added.
+    pub(crate) fn finish(mut self) -> Vec<BoxUnits> {
+        self.taken.retain(|cause, _| matches!(cause, Cause::Dispensing(id) if !self.returns.contains_key(id)));
+        for (at, units) in self.taken.into_values().flatten() {
+            self.boxes.get_mut(at).into_iter().for_each(|it| it.with_patients += units);
+        }
+        self.boxes
     }
 
     fn named_box(
