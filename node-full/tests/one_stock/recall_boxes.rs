@@ -35,6 +35,10 @@ impl ModelBox {
         }
     }
 
+    fn is_sent_back(&self) -> bool {
+        self.is_emptied && self.loose == 0 && self.counts_as("returned")
+    }
+
     fn is_in_stock(&self) -> bool {
         self.serial.is_none() || self.loose > 0
     }
@@ -99,7 +103,10 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
             let at = rng.below(5) as usize;
             let is_alone = counted == 0 && boxes.iter().filter(|it| it.loose > 0).count() == 1;
             let chosen = &mut boxes[at];
-            if chosen.loose == 0 || (chosen.with_patient > 0 && rng.below(2) == 0) {
+            if chosen.is_sent_back() && rng.below(3) == 0 {
+                let refused = buyer.send("/v1/packs/destroy", &json!([chosen.code])).await;
+                assert!(refused.text().contains("request.returned-outside"), "{chosen:?}: {}", refused.text());
+            } else if chosen.loose == 0 || (chosen.with_patient > 0 && rng.below(2) == 0) {
                 let count = chosen.with_patient.min(1 + rng.below(4));
                 if count > 0 {
                     let back =
@@ -110,7 +117,7 @@ async fn a_box_keeps_its_figure_whatever_patients_bring_back() {
                 }
             } else if matches!(chosen.serial, None | Some("dispensed")) && rng.below(8) == 0 {
                 buyer.post("/v1/packs/destroy", json!([chosen.code])).await;
-                chosen.serial = Some("destroyed");
+                chosen.serial = chosen.first_exit.filter(|_| chosen.is_emptied).or(Some("destroyed"));
                 chosen.loose = if chosen.is_emptied { 0 } else { chosen.loose };
             } else {
                 let is_scanned = !is_alone || rng.below(2) == 0;
@@ -175,6 +182,23 @@ async fn units_that_leave_with_their_serial_are_not_taken_from_another_box() {
         assert_eq!(buyer.balanced_units(&gtin(1)).await, if at == 1 { 38 } else { 35 }, "{action}");
         check(buyer, &boxes, 3).await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_has_gone_back_is_destroyed_only_with_a_later_return() {
+    let node = region().await;
+    let parties @ [_, buyer] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    let mut boxes = dispense_boxes(parties).await;
+    let code = json!([boxes[0].code]);
+    let back = json!({ "dispensing": boxes[0].dispensing, "code": code[0], "quantity": units(5) });
+    buyer.post("/v1/dispensings/return", back.clone()).await;
+    buyer.post("/v1/stock/return", json!({ "lines": [{ "code": code[0], "quantity": 1 }] })).await;
+    assert!(buyer.send("/v1/packs/destroy", &code).await.text().contains("request.returned-outside"));
+    buyer.post("/v1/dispensings/return", back).await;
+    buyer.post("/v1/packs/destroy", code).await;
+    (boxes[0].serial, boxes[0].with_patient) = (Some("returned"), 0);
+    check(buyer, &boxes, 0).await;
+    assert_eq!(buyer.balanced_units(&gtin(1)).await, 4);
 }
 
 #[tokio::test(flavor = "multi_thread")]

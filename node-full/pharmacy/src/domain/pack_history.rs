@@ -81,6 +81,11 @@ impl DispensingEvent {
 }
 
 impl DispensingHistory {
+    /// Returns true if all units have been taken out of the pack.
+    pub(crate) const fn is_emptied(&self) -> bool {
+        self.taken >= self.full
+    }
+
     pub(crate) fn find(&self, id: &Digest) -> Option<&DispensingEvent> {
         self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
     }

@@ -4,7 +4,7 @@
 use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::domain::{
     action::ActionParams, pack_history::HistoryReader, restrictions::blocking::EventCheck,
-    scanned::printed_data_mismatch, trade::service::returns,
+    scanned::printed_data_mismatch, stock::counted::service::totals, trade::service::returns,
 };
 use medproof_basics::code::Code;
 use medproof_core::event::EventKind;
@@ -58,6 +58,10 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             return Ok(Some(restriction.code()));
         }
         let CanonicalItem::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
+        // The ledger has such a box as dispensed, and would let it be destroyed.
+        if kind == number::DESTROY && totals::is_box_sent_back(index, self.call.caller.member, pack)? {
+            return Ok(Some(Code::RequestReturnedOutside));
+        }
         // Compare the printed lot and expiry date when the pack leaves the supply chain.
         if leaves_supply_chain(kind)
             && let Ok((_, reading)) = &entry.read

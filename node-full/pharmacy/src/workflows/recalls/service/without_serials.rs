@@ -49,7 +49,7 @@ enum SerialPlace {
     Elsewhere,
 }
 
-/// Counts the stock, and takes the dispensed boxes that have come back in full off `packs`.
+/// Counts the stock, and corrects `packs` for the dispensed boxes whose units have come back.
 pub(super) fn count(
     node: &Node,
     (member, scope): (MemberId, &Scope),
@@ -106,23 +106,26 @@ impl CountedStock {
 
     fn add_box(&mut self, units: &BoxUnits, place: SerialPlace, packs: &mut RecallCounts) {
         let is_stocked = units.in_stock > 0 && place != SerialPlace::InStock;
-        let exit = units.exit().filter(|_| place == SerialPlace::Dispensed);
+        let exit = match place {
+            SerialPlace::Dispensed => units.exit(),
+            SerialPlace::EmptiedAndDestroyed => units.exit().filter(|it| *it != Exit::WrittenOff),
+            _ => None,
+        };
         if let Some(exit) = exit {
             *self.counts.left_by(exit) += 1;
         }
-        match (place, units.with_patients > 0) {
-            (SerialPlace::Dispensed, false) if is_stocked || exit.is_some() => {
-                packs.dispensed = packs.dispensed.saturating_sub(1);
-            }
-            (SerialPlace::EmptiedAndDestroyed, true) => packs.dispensed += 1,
-            _ => {}
+        let is_with_patient = units.with_patients > 0;
+        if place == SerialPlace::EmptiedAndDestroyed {
+            packs.destroyed = packs.destroyed.saturating_sub(exit.is_some().into());
+            packs.dispensed += u64::from(is_with_patient);
+        } else if place == SerialPlace::Dispensed && !is_with_patient && (is_stocked || exit.is_some()) {
+            packs.dispensed = packs.dispensed.saturating_sub(1);
         }
         if is_stocked {
             let RecallCounts { on_hand, quarantined, .. } = &mut self.counts;
             *(if self.on_shelf.contains(&units.pack) { on_hand } else { quarantined }) += 1;
-            let is_collected = matches!(place, SerialPlace::Collected | SerialPlace::EmptiedAndDestroyed)
-                || exit.is_some_and(|it| it != Exit::Lost);
-            self.partly_collected += u64::from(is_collected);
+            let has_left = matches!(place, SerialPlace::Collected | SerialPlace::EmptiedAndDestroyed);
+            self.partly_collected += u64::from(exit.map_or(has_left, |it| it != Exit::Lost));
         }
     }
 }
@@ -172,7 +175,7 @@ fn split_boxes(
                 SerialPlace::InStock
             } else if figures.dispensed > 0 {
                 SerialPlace::Dispensed
-            } else if figures.destroyed > 0 && history.taken >= history.full {
+            } else if figures.destroyed > 0 && history.is_emptied() {
                 SerialPlace::EmptiedAndDestroyed
             } else if figures.returned + figures.destroyed > 0 || journey.returned_by.contains(&member) {
                 SerialPlace::Collected

@@ -4,13 +4,15 @@ use super::{
     box_units::{BoxTracker, Exit},
     journal,
     journal::BATCH_ENTRIES,
+    returned_boxes,
 };
 use crate::domain::{
     medicines::service::own::{self, BatchKey},
+    pack_history::{HistoryReader, has_loose_returns},
     stock::counted::types::JournalEntry,
 };
 use medproof_basics::{db::Readable, error::Result};
-use medproof_core::identity::{Lot, MemberId, ProductCode};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 
 /// The packs of a batch, without the units from boxes with serials.
@@ -63,6 +65,19 @@ impl PackTotals {
         let [on_hand, units] = [on_hand, in_stock].map(|it| it.max(0).unsigned_abs());
         Ok(Self { on_hand, units, removed, boxes })
     }
+}
+
+/// Returns true if a pack was dispensed in full, has come back, and has then gone back to the supplier.
+pub(crate) fn is_box_sent_back(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<bool> {
+    if !has_loose_returns(index.view(), pack)? || returned_boxes::has_units(index, member, pack)? {
+        return Ok(false);
+    }
+    let history = HistoryReader::new(index).read(pack)?;
+    let Some(lot) = index.lot_of(pack)?.filter(|_| history.is_emptied()) else { return Ok(false) };
+    let mut tracker = BoxTracker::default();
+    tracker.add(member, pack.clone(), &history);
+    PackTotals::read(index, (member, pack.product.clone(), lot.lot), &mut tracker)?;
+    Ok(tracker.boxes.iter().any(|it| it.has_left(Exit::Returned)))
 }
 
 /// Iterates over the entries of a batch, oldest first.
