@@ -145,7 +145,7 @@ fn quarantine(context: &CommandContext, node: &NodeClient, page: &PageArgs) -> R
             hold.quantity.as_ref().map_or_else(all, |quantity| quantity.text(output.language()).to_owned()),
             output.word("hold-reason", hold.reason),
             local_time_ms(hold.time_ms),
-            hold.note.clone().unwrap_or_default(),
+            Vec::from_iter([&hold.serial, &hold.note].into_iter().flatten().map(String::as_str)).join(" · "),
         ]
     };
     if !list.holds.is_empty() {

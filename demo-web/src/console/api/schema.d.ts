@@ -10987,7 +10987,7 @@ export interface components {
             quantity: components["schemas"]["Quantity"] | null;
             /** @description The reason. */
             reason: components["schemas"]["PackHoldReason"];
-            /** @description The serial of the counted box that was scanned for it. */
+            /** @description The serial of the counted box that was scanned for it, or of the box that a patient has brought back. */
             serial: string | null;
             /**
              * Format: uint64

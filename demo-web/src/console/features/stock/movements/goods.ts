@@ -15,7 +15,7 @@ import { linesQuery } from "../lines.js";
 import { medicineQuery } from "../queries.js";
 import { type HeldUnits, type Source, useSources } from "./sources.js";
 
-/** A quantity from one source. `box` is the scan, if it is a box that was only counted on arrival. */
+/** A quantity from one source. `box` is the scan, if the box was only counted on arrival or has come back from a patient. */
 export interface GoodsLine {
   source: Source;
   amount: PacksAndUnits;
@@ -48,6 +48,8 @@ interface GoodsOptions {
   heldUnits?: HeldUnits;
   isLookup?: boolean;
   isPaused?: boolean;
+  /** Books a patient's returned box by its serial, and not as the units in it. */
+  keepsSerials?: boolean;
   /** Limits the quantities to some batches. */
   covers?: Goods["covers"];
 }
@@ -55,7 +57,7 @@ interface GoodsOptions {
 /** Collects goods. The address can name a `hold` or a pack's `code` to add, or a `product` and `lot` to offer. */
 export function useGoods(
   name: string,
-  { heldUnits = "separate", covers = () => true, ...options }: GoodsOptions = {},
+  { heldUnits = "separate", covers = () => true, keepsSerials = false, ...options }: GoodsOptions = {},
 ): Goods {
   const [params] = useSearchParams();
   const query = useSources(heldUnits);
@@ -85,6 +87,7 @@ export function useGoods(
         : fitting.find(({ key }) => key === chosen[box.key]);
     return source ? [{ source, box, amount: onePack(source) }] : [];
   });
+  const returns = keepsSerials ? [] : list.ordered.flatMap((box) => returnedLines(box, sources));
   return {
     ...quantities,
     list,
@@ -92,8 +95,8 @@ export function useGoods(
     sources,
     covers,
     sourcesOf,
-    packs: list.ordered.filter(({ verdict }) => !verdict?.counted_lots),
-    lines: [...typed, ...boxLines],
+    packs: list.ordered.filter((item) => !item.verdict?.counted_lots && !returns.some(({ box }) => box === item)),
+    lines: [...typed, ...boxLines, ...returns],
     hasOpenBoxes: boxLines.length < boxes.length,
     candidates: barcode.candidates,
     scanError: barcode.error,
@@ -115,6 +118,15 @@ export function toRequestLine({ source: { product, lot, hold }, amount, box }: G
     loose_units: amount.loose_units,
     ...(hold && { hold: hold.id }),
   };
+}
+
+/** Lists the held units in a box that is empty on the ledger. Each return by a patient has a hold of its own. */
+function returnedLines(box: ScannedItem, sources: Source[]): GoodsLine[] {
+  const { reading, verdict } = box;
+  if (verdict?.counted_lots || verdict?.axes.quantity_left !== 0) return [];
+  return sources
+    .filter(({ product, hold }) => hold?.serial === reading.serial && reading.products.includes(product))
+    .map((source) => ({ source, box, amount: fromBaseUnits(source.available, source.contents) }));
 }
 
 /** Returns one pack, or the rest if the source has less. */

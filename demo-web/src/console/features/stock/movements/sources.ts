@@ -1,5 +1,6 @@
 // The places from which a quantity can be taken.
 
+import { printable } from "@medproof/verify/ui/printable.js";
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { api, body, type Schema } from "../../../api/client.js";
 import { queryClient } from "../../../api/queries.js";
@@ -61,13 +62,15 @@ function split(balance: Schema<"CountedBalance">, holds: Schema<"StockHold">[], 
   ].filter(({ available }) => available > 0);
 }
 
-/** Returns a function that names a source's location, and its hold if it has one. */
+/** Returns a function that names a source's location, and its hold and box if it has them. */
 export function usePlaceNames(): (source: Source) => string {
   const t = useMessages(MESSAGES);
   const reasonOf = useMessages(REASONS);
   const siteName = useSiteNames();
-  return ({ site, hold }) =>
-    hold ? t("heldAt", { location: siteName(site), reason: reasonOf(hold.reason) }) : siteName(site);
+  return ({ site, hold }) => {
+    const place = hold ? t("heldAt", { location: siteName(site), reason: reasonOf(hold.reason) }) : siteName(site);
+    return hold?.serial ? `${place} · ${printable(hold.serial)}` : place;
+  };
 }
 
 /** The holds that the node places by itself. Their units are still on the shelf. */

@@ -17,7 +17,7 @@ import { MovementPage, ReasonField, useReasonText } from "./movement_page.js";
 /** Writes off stock that is destroyed. */
 export function WriteOffPage(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const goods = useGoods("write-off");
+  const goods = useGoods("write-off", { keepsSerials: true });
   const language = useLanguage();
   const part = useMutation({
     mutationFn: (code: string) => body(api.GET("/v1/items", { params: { query: { code } } })),

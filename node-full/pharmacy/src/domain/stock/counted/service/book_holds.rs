@@ -128,7 +128,7 @@ pub(crate) fn list(index: &LedgerIndex<'_>, member: MemberId) -> error::Result<V
             name_zh,
             name_en,
             lot: hold.lot,
-            serial: hold.pack.or(hold.returned_box.filter(|_| reason != hold.reason)).map(|(_, serial)| serial),
+            serial: hold.pack.or(hold.returned_box).map(|(_, serial)| serial),
             site: hold.part.map(|part| part.site),
             quantity: hold.part.zip(contents).map(|(part, contents)| contents.quantity(part.units(contents.size()))),
             reason,

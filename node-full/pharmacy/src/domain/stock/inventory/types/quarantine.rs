@@ -38,7 +38,7 @@ pub struct StockHold {
     pub quantity: Option<Quantity>,
     /// The reason.
     pub reason: HoldReason,
-    /// The serial of the counted box that was scanned for it.
+    /// The serial of the counted box that was scanned for it, or of the box that a patient has brought back.
     pub serial: Option<String>,
     /// The staff's own words.
     pub note: Option<String>,
