@@ -28,8 +28,9 @@ test("a scanned box goes back to the supplier with all of its returns, and leave
   await call("/v1/recalls/letters", { issuer: "Example Pharma", lines: [{ medicine: GTIN, text: "V1" }] });
   const page = await open(t, "/stock/return");
   await loaded(page);
+  await choose(page, "Add a batch", "BOX2 · 3 tablets", "BOX2");
   await scan(page, codes[1]);
-  await row(page, "BOX2").waitFor();
+  await row(page, "Recalled by a notice").waitFor();
   await click(page, "Choose the supplier");
   await shows(page, "BOX2 · 3 tablets");
   await fill(page, { "Supplier's name": "County Supplies" });

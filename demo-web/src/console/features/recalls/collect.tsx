@@ -12,7 +12,7 @@ import type { ScannedItem } from "../../components/scan_list.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { holdPacks, holdQuantities } from "../quarantine/api.js";
-import { type Goods, useGoods } from "../stock/movements/goods.js";
+import { type Goods, takesItsRow, useGoods } from "../stock/movements/goods.js";
 import { type MovementContext, MovementPage } from "../stock/movements/movement_page.js";
 import { ReturnForm } from "../stock/movements/return.js";
 import { codesOf, isCovered, type Recall, type Scope, scopeOf, useRecall } from "./api.js";
@@ -55,7 +55,7 @@ function useRecallContext(task: "collect" | "return"): MovementContext {
   const matchOf = useMatches(recall.data, goods);
   const count = (wanted: Match): number => goods.list.items.filter((item) => matchOf(item) === wanted).length;
   const unlisted = goods.sources.filter(
-    ({ key }) => !goods.lines.some(({ source, box }) => !box && source.key === key),
+    ({ key }) => !goods.lines.some((line) => takesItsRow(line) && line.source.key === key),
   );
   const candidates = unlisted.length > 0 && goods.candidates?.length !== 0 ? unlisted : goods.candidates;
   return {

@@ -96,14 +96,18 @@ export function useGoods(
     covers,
     sourcesOf,
     packs: list.ordered.filter((item) => !item.verdict?.counted_lots && !returns.some(({ box }) => box === item)),
-    lines: [...typed, ...boxLines, ...returns],
+    lines: [
+      ...typed.filter(({ source }) => !returns.some((line) => line.source.key === source.key)),
+      ...boxLines,
+      ...returns,
+    ],
     hasOpenBoxes: boxLines.length < boxes.length,
     candidates: barcode.candidates,
     scanError: barcode.error,
     setSource: (box, key) => setChosen((known) => ({ ...known, [box.key]: key })),
     addPack: barcode.choose,
     remove: (lines) => {
-      quantities.remove(lines.filter(({ box }) => !box));
+      quantities.remove(lines.filter(takesItsRow));
       if (lines.some(({ box }) => box)) list.remove(lines.flatMap(({ box }) => box?.code ?? []));
     },
   };
@@ -120,8 +124,11 @@ export function toRequestLine({ source: { product, lot, hold }, amount, box }: G
   };
 }
 
+/** Returns true unless the line is one of several boxes that its source can have. */
+export const takesItsRow = ({ box, source }: GoodsLine): boolean => !box || Boolean(source.hold?.serial);
+
 /** Lists the held units in a box that is empty on the ledger. Each return by a patient has a hold of its own. */
-function returnedLines(box: ScannedItem, sources: Source[]): GoodsLine[] {
+export function returnedLines(box: ScannedItem, sources: Source[]): GoodsLine[] {
   const { reading, verdict } = box;
   if (verdict?.counted_lots || verdict?.axes.quantity_left !== 0) return [];
   return sources

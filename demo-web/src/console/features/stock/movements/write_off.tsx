@@ -10,7 +10,7 @@ import { COMMON } from "../../../i18n/common.js";
 import { useLanguage } from "../../../i18n/language.js";
 import { useMessages } from "../../../i18n/messages.js";
 import { ActionDialog } from "../../items/action_dialog.js";
-import { useGoods } from "./goods.js";
+import { type Goods, returnedLines, useGoods } from "./goods.js";
 import { MESSAGES, WRITE_OFF_REASONS } from "./messages.js";
 import { MovementPage, ReasonField, useReasonText } from "./movement_page.js";
 
@@ -30,7 +30,7 @@ export function WriteOffPage(): ReactNode {
     <>
       <Alert className="spaced" type="warning" showIcon title={t("writeOffWarning")} />
       <UsableWarning count={items.filter(({ verdict }) => verdict?.overall === "ok").length} />
-      <DoubtfulQuestion count={items.filter(isDoubtful).length} />
+      <DoubtfulQuestion count={items.filter((item) => isDoubtful(item, goods)).length} />
       <ReasonField reasons={WRITE_OFF_REASONS} />
       {hasCounted && (
         <Form.Item name="note" label={common("note")} extra={t("noteHint")}>
@@ -71,8 +71,11 @@ export function WriteOffPage(): ReactNode {
 }
 
 /** Returns true for a code that may be a copy. Writing it off would mark the genuine pack as destroyed. */
-const isDoubtful = ({ verdict }: ScannedItem): boolean =>
-  verdict?.reasons.some((reason) => reason === "state.dispensed-pack" || reason.startsWith("agreement.")) ?? false;
+function isDoubtful(item: ScannedItem, { sources }: Goods): boolean {
+  const reasons = item.verdict?.reasons ?? [];
+  const isUnexpected = reasons.includes("state.dispensed-pack") && returnedLines(item, sources).length === 0;
+  return isUnexpected || reasons.some((reason) => reason.startsWith("agreement."));
+}
 
 function DoubtfulQuestion({ count }: { count: number }): ReactNode {
   const t = useMessages(MESSAGES);
