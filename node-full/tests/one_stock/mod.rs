@@ -39,6 +39,7 @@ mod recall_boxes;
 mod recall_ending;
 mod receipts;
 mod removals;
+mod repeats;
 mod reported_serials;
 mod routes;
 mod safety_list;

@@ -175,3 +175,17 @@ test("a pharmacist converts scanned boxes to their corrected pack size", async (
     [20],
   );
 });
+
+test("a return that repeats one of a moment ago warns", async (t) => {
+  const line = await deliver("PO-AGAIN", "0690123400049", "A1");
+  const first = { supplier: "North", reason: "Wrong goods", lines: [{ ...line, quantity: 1 }] };
+  await asked(node, "/v1/stock/return", first, buyer);
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock/return" });
+  await choose(page, "Add a batch", "Medicine PO-AGAIN", "Medicine PO-AGAIN");
+  await click(page, "Choose the supplier");
+  await page.getByText("Not on the ledger", { exact: true }).click();
+  await fill(page, { "Supplier's name": "North" });
+  await choose(page, "Reason", "Wrong goods");
+  await click(page, "Return");
+  await shows(page, "The same goods were booked a few minutes ago");
+});

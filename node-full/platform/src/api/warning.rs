@@ -87,6 +87,8 @@ pub enum Warning {
     ReturnedWithoutOrder,
     /// The packs were bought from another member than the one that gets them back, so no order can credit them.
     ReturnedPastSupplier,
+    /// The same counted stock was booked a few minutes ago, or returned under the same delivery note. Both entries count.
+    RepeatedEntry,
 }
 
 impl Warning {

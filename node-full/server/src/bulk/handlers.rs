@@ -13,7 +13,7 @@ use medproof_ledger::node::Node;
 use medproof_pharmacy::{
     domain::stock::counted::{
         service,
-        service::{Booking, overview, requests, sales},
+        service::{Booking, overview, repeats, requests, sales},
         types::{JournalAnchored, JournalEntry, JournalPage, StockDeliveryRequest, StockWriteOffRequest},
     },
     domain::stock::{handover, late::LateParams},
@@ -35,7 +35,8 @@ pub(crate) async fn receive(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (request, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
-    Ok(created(adapters::receive_counted(app.submitter(), call, &request, context.language).await?))
+    let (entries, found) = adapters::receive_with_warnings(app.submitter(), call, &request, context.language).await?;
+    Ok(warnings::attach(created(entries), found))
 }
 
 /// Books a move.
@@ -194,7 +195,12 @@ fn book<R: DeserializeOwned>(
     perform: impl FnOnce(&Node, Booking<'_>, &R) -> Result<Vec<JournalEntry>, Problem>,
 ) -> HandlerResult {
     let request = request::json(context, bytes)?;
-    Ok(created(block_in_place(|| perform(node, booking(context)?, &request))?))
+    let booking = booking(context)?;
+    block_in_place(|| {
+        let entries = perform(node, booking, &request)?;
+        let warning = repeats::warning(&node.view(), booking.member, &entries);
+        Ok(warnings::attach(created(entries), warning))
+    })
 }
 
 /// Like [`book`], with the warnings for goods that go on towards a patient.

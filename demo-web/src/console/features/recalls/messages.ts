@@ -223,6 +223,10 @@ export const MESSAGES = defineMessages({
     "The recipient has an open order for the goods that you have just shipped. If they are for that order, cancel the shipment and ship them from the order's page.",
     "收货单位有包含刚才所发药品的未完成订单。如属该订单，请取消发货，在订单页面重新发货。",
   ],
+  repeatedEntry: [
+    "The same goods were booked a few minutes ago, or returned under the same delivery note. Both entries count. If you entered them twice, reverse one on the stock card, or move the goods back.",
+    "几分钟前已登记过相同的药品，或该单号下已退过该批号，两笔均已入账。如属重复录入，请在明细账中冲红其中一笔；调拨请原路调回。",
+  ],
   returnedPastSupplier: [
     "You bought the packs that you have just returned from another member. They stay on that order, and the node cannot credit them. Settle the refund outside the node, or cancel the return and send them to your supplier.",
     "刚才退货的药品购自另一成员单位，仍计入原订单，本系统无法为其开具红字发票。请另行结算退款，或取消退货后退给原供货单位。",

@@ -5,7 +5,7 @@ import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 
-/** Warns about moved goods that may be recalled or falsified, or that lack their order, until the user closes it. */
+/** Warns about moved goods that may be recalled, falsified or booked twice, or lack their order, until it is closed. */
 export function MovementWarnings(): ReactNode {
   const t = useMessages(MESSAGES);
   const close = useMessages(COMMON)("close");
@@ -33,4 +33,5 @@ const TEXTS = {
   "shipped-without-order": "shippedWithoutOrder",
   "returned-without-order": "returnedWithoutOrder",
   "returned-past-supplier": "returnedPastSupplier",
+  "repeated-entry": "repeatedEntry",
 } as const;

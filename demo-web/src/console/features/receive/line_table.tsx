@@ -156,4 +156,5 @@ const WARNINGS = [
   "details-disputed",
   "details-not-saved",
   "open-order",
+  "repeated-entry",
 ] as const;

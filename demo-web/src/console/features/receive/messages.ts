@@ -134,6 +134,10 @@ export const MESSAGES = defineMessages({
     "This supplier has an open order for these goods. This delivery was not counted for it.",
     "该供应商尚有这些药品的未完成订单，本次入库未计入该订单。",
   ],
+  "warning.repeated-entry": [
+    "The same quantity of this batch was received a few minutes ago. If you entered the delivery twice, reverse this receipt.",
+    "几分钟前已入库过相同批号、相同数量的药品。如属重复录入，请冲红本入库单。",
+  ],
   "warning.partly-received": [
     "Only the packs on this receipt were received. The rest was refused: scan the delivery again to see why.",
     "仅本入库单所列药品已入库，其余被拒绝入库。请重新扫描该批到货，查看原因。",

@@ -155,7 +155,7 @@ pub(super) fn repeat_warning(
 ) -> Result<Option<Warning>, Problem> {
     let Some(dispensing) = booking_of(node, member, done)? else { return Ok(None) };
     let (entry, batch) = dispensing.entry_and_batch(node)?;
-    let since = UnixMillis(entry.time_ms.saturating_sub(REPEAT_WINDOW_MS));
+    let since = UnixMillis(entry.time_ms.saturating_sub(bulk::repeats::REPEAT_WINDOW_MS));
     if let Some(record) = &done.record
         && !records.has_other_of_lot(member, record.parse()?, batch.lot.as_str(), since)?
     {
@@ -367,6 +367,3 @@ pub(super) fn link_key(node: &Node, member: MemberId, id: &Digest, batch: &Batch
 pub(super) fn booking<'a>(call: &MemberRequest<'a>) -> Booking<'a> {
     Booking { member: call.caller.member, staff: &call.caller.subject, request: call.id }
 }
-
-/// The time within which a second dispensing may be a repeated entry.
-const REPEAT_WINDOW_MS: u64 = 10 * 60_000;

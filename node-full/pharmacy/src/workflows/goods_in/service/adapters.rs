@@ -15,7 +15,7 @@ use medproof_basics::{clock::format_day, identifiers::product_text, messages::La
 use medproof_core::identity::MemberId;
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_platform::{
-    api::{invalid, problem::Problem},
+    api::{invalid, problem::Problem, warning::Warning},
     submit::{Submitter, actor::ensure_request_id, call::MemberRequest},
 };
 use std::num::NonZeroU32;
@@ -28,11 +28,21 @@ pub async fn receive_counted(
     request: &StockDeliveryRequest<RequestLine>,
     language: Language,
 ) -> Result<Vec<JournalEntry>, Problem> {
+    Ok(receive_with_warnings(submitter, call, request, language).await?.0)
+}
+
+/// Like [`receive_counted`], with the receipt's warnings.
+pub async fn receive_with_warnings(
+    submitter: Submitter<'_>,
+    call: MemberRequest<'_>,
+    request: &StockDeliveryRequest<RequestLine>,
+    language: Language,
+) -> Result<(Vec<JournalEntry>, Vec<Warning>), Problem> {
     let (node, member) = (submitter.node, call.caller.member);
     let call = ensure_request_id(call)?;
     let earlier = received_under(node, member, &call.id)?;
     if !earlier.is_empty() {
-        return Ok(earlier);
+        return Ok((earlier, Vec::new()));
     }
     if request.reason.is_some() {
         return Err(invalid::parameter("reason"));
@@ -63,8 +73,8 @@ pub async fn receive_counted(
     let StockDeliveryRequest { supplier, delivery_note, order, location, .. } = request.clone();
     let delivery =
         NewDelivery { supplier, delivery_note, order, location, lines, ask_later: true, ..NewDelivery::default() };
-    receive_from(submitter, call, &delivery, Source::Stock, language).await?;
-    received_under(node, member, &call.id)
+    let receipt = receive_from(submitter, call, &delivery, Source::Stock, language).await?;
+    Ok((received_under(node, member, &call.id)?, receipt.warnings))
 }
 
 /// Returns true if the member can record the packs of `delivery` now, and no contract objects.

@@ -257,6 +257,7 @@ impl<'a> Receiving<'a> {
             counted::book(self.submitter.node, journal, &papers, plan, progress.source)
         })?;
         entries.iter().try_for_each(|entry| RECEIPT_OF_ENTRY.insert(tx, &(member, entry.number), &request))?;
+        stored.receipt.warnings.extend(bulk::repeats::warning(tx, member, &entries));
         alert_to_reports(tx, self.submitter.node, member, plan)?;
         for (error, reason) in &plan.overridden {
             record_objection(tx, self.submitter.node, member, error, reason.clone())?;

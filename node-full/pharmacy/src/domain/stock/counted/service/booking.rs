@@ -5,7 +5,7 @@
 use super::{
     batch::{Amount, Batch, LineStock},
     delivery_note::NotedBatch,
-    location, returned_boxes,
+    location, repeats, returned_boxes,
     writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
@@ -369,7 +369,9 @@ pub(super) fn append_lines(
 ) -> Result<(), Problem> {
     for (item, line) in numbered(lines) {
         let batch = Batch::find(&journal.index, &line.product, &line.lot);
+        let first = journal.last_number() + 1;
         batch.and_then(|batch| book(journal, &batch, &line)).map_err(|problem| problem.extra("item", item))?;
+        repeats::note_source(journal.tx, journal.booking.member, first..=journal.last_number(), &line)?;
         line.scanned_box
             .iter()
             .try_for_each(|pack| boxes::remember(journal.tx, journal.booking.member, pack, &line.lot))?;

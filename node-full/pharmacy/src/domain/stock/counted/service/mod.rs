@@ -25,6 +25,7 @@ pub(crate) mod mixes;
 pub mod overview;
 pub(crate) mod pack_counts;
 mod quantities;
+pub mod repeats;
 mod replacements;
 pub mod requests;
 pub(crate) mod restatement;

@@ -1,0 +1,131 @@
+//! Counted stock that staff enter twice.
+
+use super::{
+    HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin,
+    late::as_of_now,
+    months::wait,
+    prescriptions::with,
+    region,
+    removals::removal,
+    warnings,
+    wholesale::{SHIP, TAKE_BACK, goods, order_counted},
+};
+use crate::{
+    jobs::unlimited,
+    rng::{SeededRng, env_or},
+    test_node::TestNode,
+};
+use medproof_core::header::UnixMillis;
+use serde_json::{Value, json};
+
+const WRITE_OFF: &str = "/v1/stock/write-off";
+const RETURN: &str = "/v1/stock/return";
+
+/// Books a request. Returns the answer, and whether it has the warning.
+async fn book(staff: Staff<'_>, path: &str, body: &Value) -> (Value, bool) {
+    let response = staff.send(path, body).await;
+    assert!(response.status.is_success(), "{path} {body}: {}", response.text());
+    (response.json(), warnings(&response).contains("repeated-entry"))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_repeat_warns_unless_the_first_entry_is_old_or_reversed() {
+    let mut rng = SeededRng(env_or("MEDPROOF_SEED", 1));
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    staff.buy(&gtin(1), 500, "10").await;
+    let routes = [
+        ("/v1/goods-in", json!({})),
+        ("/v1/stock/move", json!({ "to": "ICU" })),
+        (WRITE_OFF, json!({ "reason": "Broken" })),
+        (WRITE_OFF, json!({ "reason": "Leaking" })),
+        (RETURN, json!({ "supplier": "North" })),
+        (RETURN, json!({ "delivery_note": "R-1" })),
+        (RETURN, json!({ "delivery_note": "R-2" })),
+    ];
+    let mut standing = Vec::new();
+    let mut outcomes = [0; 2];
+    for step in 0..120 {
+        let pause_ms = if rng.below(20) == 0 { 420_000 } else { 1_000 };
+        node.node.clock().set(UnixMillis(node.now_ms() + pause_ms));
+        let (route, quantity, now) = (rng.below(7) as usize, 1 + rng.below(3), node.now_ms());
+        let (path, papers) = &routes[route];
+        let mut body = papers.clone();
+        body["lines"] = json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": quantity }]);
+        let has_note = body["delivery_note"].is_string();
+        if has_note && rng.below(2) == 0 {
+            body["delivery_note"] = json!(body["delivery_note"].as_str().unwrap().replace("R-", "ｒ "));
+        }
+        let path = if route == 0 && rng.below(2) == 0 { "/v1/stock/receive" } else { path };
+        let (booked, is_warned) = book(staff, path, &body).await;
+        let is_repeat = standing.iter().any(|&(earlier, amount, time_ms)| {
+            earlier == route && (has_note || (amount == quantity && now - time_ms <= 600_000))
+        });
+        assert_eq!(is_warned, is_repeat, "step {step}: {path} {body}");
+        outcomes[usize::from(is_warned)] += 1;
+        if route > 1 && rng.below(2) == 0 {
+            staff.post("/v1/stock/reverse", json!({ "entry": booked["entries"][0]["number"], "reason": "Typo" })).await;
+        } else if path == "/v1/goods-in" && rng.below(2) == 0 {
+            staff.reverse(&booked).await;
+        } else {
+            standing.push((route, quantity, now));
+        }
+    }
+    assert!(outcomes.iter().all(|count| *count >= 20), "{outcomes:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_step_of_a_sale_warns_of_its_repeat() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    for (staff, path, quantity) in
+        [(seller, SHIP, 5), (buyer, "/v1/goods-in", 5), (buyer, RETURN, 2), (seller, TAKE_BACK, 2)]
+    {
+        for is_repeat in [false, true] {
+            assert_eq!(book(staff, path, &goods("A1", quantity)).await.1, is_repeat, "{path}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn equal_quantities_from_two_holds_are_no_repeat() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    for reason in ["documents", "temperature"] {
+        let lines = json!([{ "product": gtin(1), "lot": "A1", "quantity": 4 }]);
+        staff.post("/v1/stock/holds", json!({ "reason": reason, "lines": lines })).await;
+        let mut body = with(removal(&gtin(1), 2), "delivery_note", "R-1");
+        body["lines"][0]["hold"] = staff.get("/v1/stock/quarantine").await["holds"][0]["id"].clone();
+        for is_repeat in [false, true] {
+            assert_eq!(book(staff, RETURN, &body).await.1, is_repeat, "{reason}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn late_entries_are_compared_by_when_they_happened() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    wait(&node, 1);
+    let first = as_of_now(&node, WRITE_OFF);
+    book(staff, WRITE_OFF, &removal(&gtin(1), 1)).await;
+    wait(&node, 1);
+    let second = as_of_now(&node, WRITE_OFF);
+    for (path, is_repeat) in [(&first, true), (&second, false), (&second, true)] {
+        wait(&node, 1);
+        assert_eq!(book(staff, path, &removal(&gtin(1), 1)).await.1, is_repeat, "{path}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_stock_call_has_the_warnings_of_its_receipt() {
+    let node = region().await;
+    let [staff, other] = [HOSPITAL, OTHER_HOSPITAL].map(|it| Staff::of(&node, it));
+    other.buy(&gtin(1), 10, "10").await;
+    other.notice(&gtin(1), "A1").await;
+    let lines = json!([{ "product": gtin(1), "lot": "A1", "quantity": 4 }]);
+    assert_eq!(warnings(&staff.send("/v1/stock/receive", &json!({ "lines": lines })).await), "recall-reported");
+}
