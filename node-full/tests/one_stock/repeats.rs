@@ -1,13 +1,14 @@
-//! Counted stock that staff enter twice.
+//! Quantities that staff enter twice.
 
 use super::{
     HOSPITAL, OTHER_HOSPITAL, Staff, batch_code, gtin,
     late::as_of_now,
     months::wait,
-    prescriptions::with,
+    pack_code,
+    prescriptions::{DISPENSE, with},
     region,
     removals::removal,
-    warnings,
+    units, warnings,
     wholesale::{SHIP, TAKE_BACK, goods, order_counted},
 };
 use crate::{
@@ -38,8 +39,7 @@ async fn a_repeat_warns_unless_the_first_entry_is_old_or_reversed() {
     let routes = [
         ("/v1/goods-in", json!({})),
         ("/v1/stock/move", json!({ "to": "ICU" })),
-        (WRITE_OFF, json!({ "reason": "Broken" })),
-        (WRITE_OFF, json!({ "reason": "Leaking" })),
+        (WRITE_OFF, json!({})),
         (RETURN, json!({ "supplier": "North" })),
         (RETURN, json!({ "delivery_note": "R-1" })),
         (RETURN, json!({ "delivery_note": "R-2" })),
@@ -49,7 +49,7 @@ async fn a_repeat_warns_unless_the_first_entry_is_old_or_reversed() {
     for step in 0..120 {
         let pause_ms = if rng.below(20) == 0 { 420_000 } else { 1_000 };
         node.node.clock().set(UnixMillis(node.now_ms() + pause_ms));
-        let (route, quantity, now) = (rng.below(7) as usize, 1 + rng.below(3), node.now_ms());
+        let (route, quantity, now) = (rng.below(6) as usize, 1 + rng.below(3), node.now_ms());
         let (path, papers) = &routes[route];
         let mut body = papers.clone();
         body["lines"] = json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": quantity }]);
@@ -57,10 +57,14 @@ async fn a_repeat_warns_unless_the_first_entry_is_old_or_reversed() {
         if has_note && rng.below(2) == 0 {
             body["delivery_note"] = json!(body["delivery_note"].as_str().unwrap().replace("R-", "ｒ "));
         }
+        if route > 1 {
+            body["reason"] = json!(format!("Reason {step}"));
+        }
         let path = if route == 0 && rng.below(2) == 0 { "/v1/stock/receive" } else { path };
         let (booked, is_warned) = book(staff, path, &body).await;
-        let is_repeat = standing.iter().any(|&(earlier, amount, time_ms)| {
-            earlier == route && (has_note || (amount == quantity && now - time_ms <= 600_000))
+        let is_repeat = standing.iter().any(|&(earlier, amount, time_ms): &(usize, u64, u64)| {
+            let is_alike = routes[earlier].0 == routes[route].0 && amount == quantity && now - time_ms <= 600_000;
+            if has_note && routes[earlier].1["delivery_note"].is_string() { earlier == route } else { is_alike }
         });
         assert_eq!(is_warned, is_repeat, "step {step}: {path} {body}");
         outcomes[usize::from(is_warned)] += 1;
@@ -118,6 +122,11 @@ async fn late_entries_are_compared_by_when_they_happened() {
         wait(&node, 1);
         assert_eq!(book(staff, path, &removal(&gtin(1), 1)).await.1, is_repeat, "{path}");
     }
+    // Staff forget the time, and type the entry again with it.
+    wait(&node, 1);
+    for (path, is_repeat) in [(WRITE_OFF, false), (first.as_str(), true)] {
+        assert_eq!(book(staff, path, &removal(&gtin(1), 2)).await.1, is_repeat, "{path}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -128,4 +137,83 @@ async fn the_stock_call_has_the_warnings_of_its_receipt() {
     other.notice(&gtin(1), "A1").await;
     let lines = json!([{ "product": gtin(1), "lot": "A1", "quantity": 4 }]);
     assert_eq!(warnings(&staff.send("/v1/stock/receive", &json!({ "lines": lines })).await), "recall-reported");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_receipt_typed_again_with_its_papers_warns() {
+    let node = region().await;
+    let [seller, buyer] = order_counted(&node).await;
+    seller.post(SHIP, goods("A1", 5)).await;
+    let first = with(with(goods("A1", 5), "order", Value::Null), "confirmed", true);
+    let second = with(with(goods("A1", 5), "delivery_note", "DN-1"), "confirmed", true);
+    assert_eq!(
+        [book(buyer, "/v1/goods-in", &first).await.1, book(buyer, "/v1/goods-in", &second).await.1],
+        [false, true]
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn holds_and_parts_of_packs_warn_of_their_repeat_for_ten_minutes() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 20, "10").await;
+    let [counted, given, broken] =
+        [batch_code(&gtin(1), "A1"), pack_code(&gtin(1), "A1", "S1"), pack_code(&gtin(1), "A1", "S2")];
+    staff.receive(json!([{ "code": given }, { "code": broken }])).await;
+    // Each request comes again in other words.
+    let hold = |line: Value| json!({ "reason": "damaged", "lines": [line] });
+    let named = with(hold(json!({ "product": gtin(1), "lot": "A1", "loose_units": 20 })), "note", "Crushed");
+    let part = "/v1/packs/write-off-partly?units=1";
+    let mut requests = vec![
+        [("/v1/stock/holds", hold(json!({ "code": counted, "quantity": 2 }))), ("/v1/stock/holds", named)],
+        [(part, json!([broken])), ("/v1/packs/write-off-partly?units=1&reason=1", json!([broken]))],
+    ];
+    for code in [&counted, &given] {
+        let request = json!({ "patient": staff.patient().await, "code": code, "quantity": units(9) });
+        let done = json!({ "dispensing": staff.post(DISPENSE, request).await["id"], "code": code });
+        let (back, undo) = (with(done.clone(), "quantity", units(1)), with(done, "amount", 2));
+        requests.push([("/v1/dispensings/undo", undo.clone()), ("/v1/dispensings/undo", undo)]);
+        requests.push([back.clone(), with(back, "location", "Store")].map(|it| ("/v1/dispensings/return", it)));
+    }
+    for [first, again] in requests {
+        for (hours, (path, body), is_repeat) in [(1, &first, false), (0, &again, true), (1, &first, false)] {
+            wait(&node, hours);
+            assert_eq!(book(staff, path, body).await.1, is_repeat, "{path} {body}");
+        }
+    }
+    // The second hold on a serial is refused, so nothing is booked twice.
+    let hold = json!({ "reason": "damaged", "lines": [{ "code": broken }] });
+    assert_eq!(
+        [book(staff, "/v1/stock/holds", &hold).await.1, book(staff, "/v1/stock/holds", &hold).await.1],
+        [false; 2]
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_second_dose_warns_within_ten_minutes_of_when_the_first_was_given() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let [counted, pack] = [batch_code(&gtin(1), "A1"), pack_code(&gtin(1), "A1", "S1")];
+    staff.receive(json!([{ "code": pack }])).await;
+    let patients = [staff.patient().await, staff.patient().await];
+    let warns = async |path: &str, code: &str, patient: usize, count| {
+        let given =
+            staff.post(path, json!({ "patient": patients[patient], "code": code, "quantity": units(count) })).await;
+        given.to_string().contains("repeated-dispensing")
+    };
+    for (hours, patient, is_repeat) in [(0, 0, false), (0, 1, false), (0, 0, true), (1, 0, false)] {
+        wait(&node, hours);
+        assert_eq!(warns(DISPENSE, &pack, patient, 1).await, is_repeat);
+    }
+    let first = as_of_now(&node, DISPENSE);
+    wait(&node, 1);
+    let second = as_of_now(&node, DISPENSE);
+    wait(&node, 1);
+    for (path, count, is_repeat) in [(&first, 1, false), (&second, 1, false), (&second, 2, true)] {
+        assert_eq!(warns(path, &counted, 0, count).await, is_repeat, "{path}");
+    }
+    for code in [&counted, &pack] {
+        assert_eq!([warns(DISPENSE, code, 1, 1).await, warns(&first, code, 1, 1).await], [false, true], "{code}");
+    }
 }

@@ -77,7 +77,7 @@ async function send(request: Request, onPart?: PartListener): Promise<Response> 
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
-    if (/^\/v1\/(packs\/|stock\/(move|ship|return|write-off|customer-return))/.test(pathname)) {
+    if (/^\/v1\/(packs\/|dispensings\/(return|undo)|stock\/(move|ship|return|write-off|customer-return|holds))/.test(pathname)) {
       for (const doubt of DOUBTS) if (hasWarning(response, doubt)) apiEvents.dispatchEvent(new Event(doubt));
     }
     return response;

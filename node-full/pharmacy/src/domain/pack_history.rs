@@ -33,6 +33,7 @@ pub(crate) struct DispensingHistory {
     pub(crate) dispensings: Vec<DispensingEvent>,
     /// The returns of the opened pack to a supplier, each with its `taken` and `full` units at that time.
     pub(crate) opened_returns: Vec<(LeafIndex, u16, u16)>,
+    changes: Vec<UnitChange>,
     /// The dispensing that an `Undo` event would reverse, as an index into `dispensings`.
     undoable: Option<usize>,
 }
@@ -62,6 +63,16 @@ pub(crate) struct HistoryReader<'a> {
     events: HashMap<u64, Rc<DecodedEvent>>,
 }
 
+/// An event that wrote units off, or put them back from a dispensing.
+#[derive(Debug)]
+struct UnitChange {
+    index: LeafIndex,
+    time_ms: u64,
+    amount: NonZeroU16,
+    /// The ID of the dispensing's event, or `None` for a write-off.
+    dispensing: Option<Digest>,
+}
+
 struct DecodedEvent {
     id: Digest,
     head: EventHeader,
@@ -84,6 +95,15 @@ impl DispensingHistory {
     /// Returns true if all units have been taken out of the pack.
     pub(crate) const fn is_emptied(&self) -> bool {
         self.taken >= self.full
+    }
+
+    /// Returns true if the event at `index` writes off or puts back as many units as one at most `window_ms` before it.
+    pub(crate) fn is_repeat(&self, index: LeafIndex, window_ms: u64) -> bool {
+        let mut changes = self.changes.iter().rev().skip_while(|it| it.index != index);
+        let Some(last) = changes.next() else { return false };
+        changes.any(|it| {
+            (it.amount, it.dispensing) == (last.amount, last.dispensing) && it.time_ms + window_ms >= last.time_ms
+        })
     }
 
     pub(crate) fn find(&self, id: &Digest) -> Option<&DispensingEvent> {
@@ -222,6 +242,7 @@ impl<'a> HistoryReader<'a> {
             taken: 0,
             dispensings: Vec::new(),
             opened_returns: Vec::new(),
+            changes: Vec::new(),
             undoable: None,
         };
         // `taken` counts the units removed from the pack so far. The pack's original quantity is read from its
@@ -245,8 +266,15 @@ impl<'a> HistoryReader<'a> {
                     history.dispensings.push(DispensingEvent { site: event.act.site(), ..dispensing });
                 }
                 number::WRITE_OFF_PARTLY => {
-                    if let Act::WriteOffPartly(fields) = &self.event(*index)?.act {
+                    let event = self.event(*index)?;
+                    if let Act::WriteOffPartly(fields) = &event.act {
                         taken += i64::from(fields.amount.get());
+                        history.changes.push(UnitChange {
+                            index: *index,
+                            time_ms: event.head.time.0,
+                            amount: fields.amount,
+                            dispensing: None,
+                        });
                     }
                     history.undoable = None;
                 }
@@ -271,6 +299,8 @@ impl<'a> HistoryReader<'a> {
                     let event = self.event(*index)?;
                     if let Act::DispenseReturn(fields) = &event.act {
                         taken -= i64::from(fields.amount.get());
+                        let (time_ms, dispensing) = (event.head.time.0, Some(fields.dispensing));
+                        history.changes.push(UnitChange { index: *index, time_ms, amount: fields.amount, dispensing });
                     }
                     history.put_back(&event);
                 }

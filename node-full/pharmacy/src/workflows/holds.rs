@@ -49,7 +49,8 @@ pub async fn place(
     let (mut serialised, counted): (Vec<_>, Vec<_>) =
         block_in_place(|| request.lines.iter().enumerate().partition(|(_, line)| is_on_ledger(node, line)));
     let booking = Booking { member: call.caller.member, staff: &call.caller.subject, request: call.id };
-    block_in_place(|| book_holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
+    let is_repeat =
+        block_in_place(|| book_holds::place(node, booking, &counted, request.reason, request.note.as_deref()))?;
     let mut problems = vec![None; request.lines.len()];
     for (position, _) in serialised.extract_if(.., |(_, line)| block_in_place(|| is_empty_case(node, line))) {
         let problem = invalid::parameter("code").because("invalid.hold-empty-case");
@@ -58,7 +59,7 @@ pub async fn place(
         }
     }
     if serialised.is_empty() {
-        return Ok(HoldsPlaced { problems, is_pending: false });
+        return Ok(HoldsPlaced { problems, is_pending: false, is_repeat });
     }
     let items =
         serialised.iter().map(|(_, line)| RequestItem { code: line.code.clone().unwrap_or_default(), amount: None });
@@ -78,7 +79,7 @@ pub async fn place(
         }
     }
     block_in_place(|| add_reason(node, call.caller, &already_held, request.reason))?;
-    Ok(HoldsPlaced { problems, is_pending: matches!(done.acted, Some(SubmitStatus::Waiting(_))) })
+    Ok(HoldsPlaced { problems, is_pending: matches!(done.acted, Some(SubmitStatus::Waiting(_))), is_repeat })
 }
 
 /// Quarantines the packs among `codes` that an undo has brought back after a temperature log showed them to be spoiled.

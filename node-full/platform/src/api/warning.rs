@@ -37,7 +37,7 @@ pub enum Warning {
     QuantityNotCompared,
     /// A contract put some of the packs into quarantine. An alert has its reason.
     QuarantinedByContract,
-    /// The patient got packs of the same batch a few minutes ago.
+    /// The patient got packs of the same batch, or units of the same pack, a few minutes ago.
     RepeatedDispensing,
     /// The validators did not answer, so the node could not check whether the serial was dispensed elsewhere.
     SerialNotChecked,
@@ -87,7 +87,7 @@ pub enum Warning {
     ReturnedWithoutOrder,
     /// The packs were bought from another member than the one that gets them back, so no order can credit them.
     ReturnedPastSupplier,
-    /// The same counted stock was booked a few minutes ago, or returned under the same delivery note. Both entries count.
+    /// The same quantity was booked a few minutes ago, or its batch returned under the same delivery note. Both entries count.
     RepeatedEntry,
 }
 

@@ -18,9 +18,9 @@ use medproof_pharmacy::{
         restrictions::enforcement,
         stock::{counted::types::BatchName, late::LateParams},
     },
-    workflows::dispensing::{service, service::counted},
+    workflows::dispensing::{service, service::counted, types::DispensingRecord},
 };
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{problem::Problem, warning::Warning};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;
@@ -105,9 +105,8 @@ pub(crate) async fn undo(
     let request = request::json(&context, &bytes)?;
     let site = ActionQueryParams::new(&app, context.caller()?.member).at_site(query.site).site()?;
     let call = (member_request(&context)?, site);
-    Ok(response::json(
-        &service::witnessed::undo(app.submitter(), &app.records, call, &request, why.reason.as_deref()).await?,
-    ))
+    let done = service::witnessed::undo(app.submitter(), &app.records, call, &request, why.reason.as_deref()).await?;
+    Ok(taken_back(&done))
 }
 
 /// Records a discarded rest.
@@ -130,7 +129,7 @@ pub(crate) async fn patient_return(
     let (request, call) = (request::json(&context, &bytes)?, member_request(&context)?);
     let late = late.checked(&app.node, call.caller)?;
     let done = block_in_place(|| service::returns::book_as_of(&app.node, &app.records, call, &request, late.as_ref()))?;
-    Ok(response::json(&done))
+    Ok(taken_back(&done))
 }
 
 /// Corrects the batch of a dispensing from counted stock.
@@ -155,4 +154,9 @@ pub(crate) async fn correct_batch(
     let request = request::json(&context, &bytes)?;
     let call = member_request(&context)?;
     Ok(response::json(&service::batch_correction::correct(app.submitter(), &app.records, call, &request).await?))
+}
+
+/// Answers an undo or a return. The record's other warnings are about the dispensing, so they stay out of the header.
+fn taken_back(done: &DispensingRecord) -> Response {
+    warnings::attach(response::json(done), done.warnings.iter().copied().filter(|it| *it == Warning::RepeatedEntry))
 }

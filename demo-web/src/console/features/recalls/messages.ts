@@ -224,8 +224,8 @@ export const MESSAGES = defineMessages({
     "收货单位有包含刚才所发药品的未完成订单。如属该订单，请取消发货，在订单页面重新发货。",
   ],
   repeatedEntry: [
-    "The same goods were booked a few minutes ago, or returned under the same delivery note. Both entries count. If you entered them twice, reverse one on the stock card, or move the goods back.",
-    "几分钟前已登记过相同的药品，或该单号下已退过该批号，两笔均已入账。如属重复录入，请在明细账中冲红其中一笔；调拨请原路调回。",
+    "The same goods were booked a few minutes ago, or returned under the same delivery note. Both entries count. If you entered them twice, reverse one on the stock card. Release a second hold, undo a move by moving back, and correct the partial write-off of a pack with a serial by a stocktake.",
+    "几分钟前已登记过相同的药品，或该单号下已退过该批号，两笔均已入账。如属重复录入，请在明细账中冲红其中一笔；重复隔离请解除一条，调拨请原路调回，有追溯码药品的部分报损请通过盘点更正。",
   ],
   returnedPastSupplier: [
     "You bought the packs that you have just returned from another member. They stay on that order, and the node cannot credit them. Settle the refund outside the node, or cancel the return and send them to your supplier.",

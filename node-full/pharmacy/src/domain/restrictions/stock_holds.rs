@@ -49,7 +49,7 @@ pub struct StoredHold {
 }
 
 /// A quantity at one location.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize)]
 pub(crate) struct HeldPart {
     pub(crate) site: u64,
     units: u64,

@@ -5,7 +5,7 @@ use crate::http::{
     params::{PageParams, PeriodParams},
     query::Query,
     request::{self, MemberContext, RequestContext},
-    response,
+    response, warnings,
 };
 use axum::{
     body::Bytes,
@@ -14,7 +14,7 @@ use axum::{
     response::Response,
 };
 use medproof_pharmacy::{domain::stock::inventory::service::quarantine, queries::stock, workflows::holds};
-use medproof_platform::api::{page::Page, problem::Problem};
+use medproof_platform::api::{page::Page, problem::Problem, warning::Warning};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::task::block_in_place;
@@ -136,7 +136,7 @@ pub(crate) async fn hold(
     } else {
         StatusCode::CREATED
     };
-    Ok(response::with_status(status, &placed))
+    Ok(warnings::attach(response::with_status(status, &placed), placed.is_repeat.then_some(Warning::RepeatedEntry)))
 }
 
 /// Ends a hold, and returns what is still on hold.

@@ -23,7 +23,7 @@ use axum::{
 };
 use medproof_basics::keyring::to_hex;
 use medproof_core::event::EventKind;
-use medproof_ledger::node::SubmitStatus;
+use medproof_ledger::node::{Node, SubmitStatus};
 use medproof_pharmacy::{
     domain::{
         action::ActionParams,
@@ -40,7 +40,7 @@ use medproof_pharmacy::{
     },
 };
 use medproof_platform::{
-    api::problem::Problem,
+    api::{problem::Problem, warning::Warning},
     submit::{call::recorded, types::LedgerReceipt},
 };
 use medproof_rules::{Rule, body::number};
@@ -87,14 +87,26 @@ pub(crate) async fn act<P: OwnParams>(
         } else {
             None
         };
-        let mut found = Vec::from_iter([warning, gap, outage, unnamed].into_iter().flatten());
+        let mut found = Vec::from_iter(
+            [warning, gap, outage, unnamed, repeat_warning(&app.node, kind, &done)].into_iter().flatten(),
+        );
         found.extend(block_in_place(|| handover::scan_warnings(&app.node, member, moved)));
         return Ok(warnings::attach(build_response(&context, kind, done, order), found));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app.node, request.call.caller, &items));
     let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };
     let (kind, done) = dispensing::undo_items(app.submitter(), &app.records, request, items).await?;
-    Ok(build_response(&context, kind, done, None))
+    let warning = repeat_warning(&app.node, kind, &done);
+    Ok(warnings::attach(build_response(&context, kind, done, None), warning))
+}
+
+fn repeat_warning(node: &Node, kind: EventKind, done: &ActionResult) -> Option<Warning> {
+    let (number::WRITE_OFF_PARTLY | number::DISPENSE_RETURN, Some(SubmitStatus::Accepted(receipt))) =
+        (kind, &done.acted)
+    else {
+        return None;
+    };
+    block_in_place(|| service::repeat_warning(node, receipt))
 }
 
 fn build_response(

@@ -145,37 +145,6 @@ pub(super) fn booking_of(
     Ok(Dispensing::find(&node.view(), member, &id)?)
 }
 
-/// Warns if the patient of `done` got packs of the same batch just before. Without serials, the node cannot tell a
-/// second dose from a request that was entered twice.
-pub(super) fn repeat_warning(
-    node: &Node,
-    records: &PatientRecordStore,
-    member: MemberId,
-    done: &DispensingRecord,
-) -> Result<Option<Warning>, Problem> {
-    let Some(dispensing) = booking_of(node, member, done)? else { return Ok(None) };
-    let (entry, batch) = dispensing.entry_and_batch(node)?;
-    let since = UnixMillis(entry.time_ms.saturating_sub(bulk::repeats::REPEAT_WINDOW_MS));
-    if let Some(record) = &done.record
-        && !records.has_other_of_lot(member, record.parse()?, batch.lot.as_str(), since)?
-    {
-        return Ok(None);
-    }
-    let key = |it: &Dispensing| it.link_key(&LedgerIndex::new(&node.view()));
-    for earlier in journal::of_batch(&node.view(), member, &batch, Some(entry.number))?.0 {
-        if earlier.entry_and_batch(node)?.0.time_ms < since.0 {
-            if earlier.corrected_entry.is_some() {
-                continue;
-            }
-            break;
-        }
-        if earlier.returned < earlier.amount && records.is_same_patient(&key(&dispensing)?, &key(&earlier)?)? {
-            return Ok(Some(Warning::RepeatedDispensing));
-        }
-    }
-    Ok(None)
-}
-
 /// Reverses a dispensing from stock without serials. Returns `None` if `id` names no such dispensing.
 pub(super) fn reverse(
     node: &Node,
@@ -217,7 +186,9 @@ pub(super) fn reverse(
     let dispensing = bulk::reversal::reverse(node, booking(&call), id, site, reversal, late)?;
     update_record(node, records, &dispensing)?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
-    Ok(Some(response(node, records, &dispensing, None)?))
+    let mut done = response(node, records, &dispensing, None)?;
+    done.warnings.extend(bulk::repeats::return_warning(&node.view(), booking(&call)));
+    Ok(Some(done))
 }
 
 /// Lists a page of the dispensings from a batch. Returns `None` if `name` is the scan of a pack with a serial.

@@ -19,6 +19,7 @@ mod late_off_ledger;
 pub mod late_pack;
 pub mod lost;
 mod record;
+mod repeats;
 pub mod reported;
 pub(crate) mod resized;
 pub(crate) mod return_correction;
@@ -230,8 +231,7 @@ pub async fn dispense_at<S: ActionParams<Error = Problem> + Copy>(
     if records.is_deceased(call.caller.member, patient).unwrap_or(false) {
         done.warnings.push(Warning::DeceasedPatient);
     }
-    let repeat = counted::repeat_warning(submitter.node, records, call.caller.member, &done);
-    done.warnings.extend(repeat.ok().flatten());
+    done.warnings.extend(handout.is_repeat(&done).unwrap_or(false).then_some(Warning::RepeatedDispensing));
     let doubts = handout.doubts(&done).unwrap_or_else(|_| vec![Warning::UnidentifiedMedicine]);
     done.warnings.splice(..0, doubts);
     handout.report_check(&mut done)?;

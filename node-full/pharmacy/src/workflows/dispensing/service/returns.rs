@@ -12,7 +12,7 @@ use crate::{
             service::{
                 batch::{Amount, Batch},
                 dispensing::Reversal,
-                location,
+                location, repeats,
                 writer::{self, JournalWriter},
             },
             types::EntryKind,
@@ -72,7 +72,8 @@ pub fn book_as_of(
         location::require_known(node, journal.tx, call.caller.member, site)?;
         append(journal, (&pack, &id), site, request, late)
     })?;
-    let done = completed(node, records, &pack, &id)?;
+    let mut done = completed(node, records, &pack, &id)?;
+    done.warnings.extend(repeats::return_warning(&node.view(), counted::booking(&call)));
     // Omit the record ID, because quality assurance staff can book a return but must not see the patient's record.
     Ok(DispensingRecord { record: None, record_type: None, ..done })
 }

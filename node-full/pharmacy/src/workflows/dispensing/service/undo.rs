@@ -114,19 +114,22 @@ pub(super) async fn reverse(
     let member = call.caller.member;
     let has_departed = call.sent_before(submitter.node)?.is_none()
         && block_in_place(|| departed_pack::has_departed(submitter.node, member, &reversal.pack))?;
+    let mut warning = None;
     if has_departed && is_correction {
         block_in_place(|| departed_pack::undo(submitter.node, &call, &reversal.pack, dispensing))?;
     } else {
-        reversal
+        let receipt = reversal
             .send(submitter, call)
             .await
             .map_err(|problem| advise_correction(problem, has_departed, is_correction))?;
+        warning = block_in_place(|| packs::repeat_warning(submitter.node, &receipt));
         block_in_place(|| sync::explain_surplus(submitter.node, member, &call.id, &reversal.pack))?;
         late_pack::restore_missing(submitter, member, &reversal.pack).await?;
         holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;
     }
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
-    let done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;
+    let mut done = block_in_place(|| completed(submitter.node, records, &reversal.pack, &dispensing))?;
+    done.warnings.extend(warning);
     Ok(DispensingRecord { record: None, record_type: None, ..done })
 }
 

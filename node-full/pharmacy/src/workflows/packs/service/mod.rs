@@ -17,9 +17,11 @@ pub mod verdicts;
 
 use crate::domain::{
     action::{self, ActionParams},
+    pack_history::HistoryReader,
     restrictions::{arrivals::ReturnInspection, quarantines},
     stock::{
-        counted::service::destroyed_boxes::DestroyedBoxes, inventory::service::book::MOVEMENT_KINDS,
+        counted::service::{destroyed_boxes::DestroyedBoxes, repeats::REPEAT_WINDOW_MS},
+        inventory::service::book::MOVEMENT_KINDS,
         notes::MovementNote,
     },
     trade::service::{
@@ -43,6 +45,7 @@ use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem, ItemReference},
     node::{Node, SubmitStatus},
+    pool::EventReceipt,
 };
 use medproof_platform::{
     api::{names::parameter, problem::Problem, warning::Warning},
@@ -127,6 +130,22 @@ pub fn custody_warning(node: &Node, kind: EventKind, done: &ActionResult) -> Opt
         history::receipts_from_outside(&index, &item.path(&index.paths())).is_ok_and(|it| it.contains(&receipt.index))
     };
     items::affected_by(&history::act_at(&index, receipt.index).ok()?).iter().any(has_gap).then_some(Warning::CustodyGap)
+}
+
+/// Warns if an event writes off or puts back the same units of a pack as one just before. A failed read is no error.
+pub fn repeat_warning(node: &Node, receipt: &EventReceipt) -> Option<Warning> {
+    let view = node.view();
+    let index = LedgerIndex::new(&view);
+    let act = history::act_at(&index, receipt.index).ok()?;
+    if !matches!(act, Act::WriteOffPartly(_) | Act::DispenseReturn(_)) {
+        return None;
+    }
+    let mut reader = HistoryReader::new(&index);
+    let is_repeat = |item: &CanonicalItem| match item {
+        CanonicalItem::Pack(pack) => reader.read(pack).is_ok_and(|it| it.is_repeat(receipt.index, REPEAT_WINDOW_MS)),
+        CanonicalItem::Unit(_) => false,
+    };
+    items::affected_by(&act).iter().any(is_repeat).then_some(Warning::RepeatedEntry)
 }
 
 /// Warns if an order expects the goods of a shipment or a receipt whose request named none, or if a return misses its

@@ -3,7 +3,9 @@
 use super::{
     Booking,
     batch::{Amount, Batch},
-    checked_text, location, scan, suspect_boxes,
+    checked_text, location,
+    repeats::REPEAT_WINDOW_MS,
+    scan, suspect_boxes,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
@@ -38,28 +40,47 @@ use medproof_platform::{
     },
 };
 use medproof_rules::body::SiteId;
+use std::collections::HashSet;
 
 /// Puts all of `lines` on hold, or none. A repeated request places nothing. Each line comes with its index in the request.
+///
+/// Returns true if a hold equals one of a few minutes ago.
 pub(crate) fn place(
     node: &Node,
     booking: Booking<'_>,
     lines: &[(usize, &HoldLine)],
     reason: HoldReason,
     note: Option<&str>,
-) -> Result<(), Problem> {
+) -> Result<bool, Problem> {
     let note = checked_text("note", note)?;
+    let mut is_repeat = false;
     let request = (booking.member, booking.request);
     let placed = writer::commit(node, Booking { request: Digest::ZERO, ..booking }, EntryKind::Adjustment, |journal| {
         if PLACED.contains(journal.tx, &request)? {
             return Ok(());
         }
+        let recent = |rows| -> error::Result<Vec<_>> {
+            let mut holds = stock_holds::all(rows, booking.member)?;
+            holds.retain(|(_, it)| it.reason == reason && it.time_ms + REPEAT_WINDOW_MS >= journal.now.0);
+            Ok(holds)
+        };
+        let earlier = recent(journal.tx)?;
         for (item, line) in lines {
             let new_hold = || Ok(StoredHold { note: note.clone(), ..journal.new_hold(reason)? });
             place_line(node, journal, line, new_hold).map_err(|problem| problem.extra("item", *item))?;
         }
+        is_repeat = has_repeat(&earlier, &recent(journal.tx)?);
         Ok(PLACED.set(journal.tx, &request, (booking.request != Digest::ZERO).then_some(&()))?)
     });
-    placed.map(drop)
+    placed.map(|_| is_repeat)
+}
+
+/// Returns true if `all` has more holds than `earlier` on something that was held already.
+fn has_repeat(earlier: &[(ProductCode, StoredHold)], all: &[(ProductCode, StoredHold)]) -> bool {
+    let subject =
+        |(product, hold): &(ProductCode, StoredHold)| (product.clone(), hold.lot.clone(), hold.part, hold.held_box());
+    let (ids, subjects): (HashSet<_>, HashSet<_>) = earlier.iter().map(|it| (&it.1.id, subject(it))).unzip();
+    all.iter().any(|it| !ids.contains(&it.1.id) && subjects.contains(&subject(it)))
 }
 
 /// Puts everything of a batch that is at `sites` on hold, in addition to any holds that it has.

@@ -7,19 +7,58 @@ use super::{
     corrections::{Correction, Moment},
     delivery_note::fold,
     journal::{self, BATCH_ENTRIES},
+    writer::{self, Booking},
 };
-use crate::domain::stock::counted::types::{EntryDetails, EntryKind, JournalEntry};
+use crate::domain::stock::counted::types::{EntryKind, JournalEntry};
 use medproof_basics::{
     db::{Readable, Table, Transaction},
     error::Result as NodeResult,
 };
 use medproof_core::identity::MemberId;
 use medproof_platform::api::{names, problem::Problem, warning::Warning};
-use std::{collections::BTreeMap, ops::RangeInclusive};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::RangeInclusive,
+};
 
 /// Returns a warning if the `entries` of one booking repeat an earlier one. A failure to compare them warns too.
 pub fn warning(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) -> Option<Warning> {
     (!matches!(has_repeat(rows, member, entries), Ok(false))).then_some(Warning::RepeatedEntry)
+}
+
+/// Like [`warning`], for the units that a request has taken back from a patient.
+pub(crate) fn return_warning(rows: &impl Readable, booking: Booking<'_>) -> Option<Warning> {
+    let entries = writer::booked_under(rows, booking.member, &booking.request, EntryKind::PatientReturn);
+    entries.map_or(Some(Warning::RepeatedEntry), |entries| warning(rows, booking.member, &entries))
+}
+
+/// The time at which something was booked, and the earlier time that a late entry states.
+#[derive(Clone, Copy)]
+pub(crate) struct Timing {
+    pub(crate) booked_ms: u64,
+    pub(crate) late_ms: Option<u64>,
+}
+
+impl Timing {
+    pub(crate) fn of(rows: &impl Readable, member: MemberId, entry: &JournalEntry) -> NodeResult<Self> {
+        Ok(Self { booked_ms: entry.time_ms, late_ms: Moment::of_entry(rows, member, entry.number)?.late_ms })
+    }
+
+    /// Returns the earliest time of booking that can be close to this one.
+    pub(crate) fn since_ms(self) -> u64 {
+        self.happened_ms().saturating_sub(REPEAT_WINDOW_MS)
+    }
+
+    /// Returns true if both happened within minutes, or were typed within minutes and one may have forgotten its time.
+    pub(crate) fn is_close(self, other: Self) -> bool {
+        self.happened_ms().abs_diff(other.happened_ms()) <= REPEAT_WINDOW_MS
+            || (self.late_ms.and(other.late_ms).is_none()
+                && self.booked_ms.abs_diff(other.booked_ms) <= REPEAT_WINDOW_MS)
+    }
+
+    fn happened_ms(self) -> u64 {
+        self.late_ms.unwrap_or(self.booked_ms)
+    }
 }
 
 /// Notes the box or hold that a line names, because equal quantities from two of them are no repeat.
@@ -34,76 +73,90 @@ pub(super) fn note_source(
     numbers.try_for_each(|number| SOURCES.insert(tx, &(member, number), &source))
 }
 
-/// The facts that an entry shares with its repeat, apart from its time and quantity.
+/// The facts that an entry shares with its repeat. People change the supplier, order or reason when they type it again.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Subject {
     batch: (String, String),
     kind: EntryKind,
     sites: (u64, Option<u64>),
+    /// The hold, box or dispensing that the units come from.
     source: Option<String>,
-    papers: Papers,
 }
 
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Papers {
-    /// A delivery note lists a batch once, so any second entry is suspect.
-    Note(String),
-    /// The supplier, the order and the reason.
-    Other([Option<String>; 3]),
+/// The entries of one booking with one subject. The node splits a line by order, so there may be several.
+struct Part {
+    units: i64,
+    timing: Timing,
+    note: Option<String>,
+    /// The order of a receipt or a sale. That of a return may be the node's choice.
+    order: Option<String>,
 }
 
-impl Subject {
-    fn of(rows: &impl Readable, member: MemberId, entry: &JournalEntry) -> NodeResult<Self> {
-        let EntryDetails { supplier, order, reason, delivery_note, other_site, .. } = &entry.details;
-        // The node may put the repeat of a return on another order.
-        let order = order.as_ref().filter(|_| entry.kind == EntryKind::Receipt || entry.sale().is_some());
-        // A shipment that exceeds its order is only accepted with a reason, which the first one lacks.
-        let reason = reason.as_ref().filter(|_| entry.sale().is_none());
-        let other = || Papers::Other([supplier.as_ref(), order, reason].map(|it| it.map(|text| fold(text))));
-        Ok(Self {
-            batch: (entry.product.clone(), entry.lot.clone()),
-            kind: entry.kind,
-            sites: (entry.site, *other_site),
-            source: SOURCES.get(rows, &(member, entry.number))?,
-            papers: delivery_note.as_deref().map_or_else(other, |note| Papers::Note(fold(note))),
-        })
+impl Part {
+    fn repeats(&self, earlier: &Self) -> bool {
+        let are_same =
+            |one: &Option<String>, other: &Option<String>| one.as_ref().zip(other.as_ref()).map(|(a, b)| a == b);
+        // A delivery note lists a batch once, so any second entry under it is suspect.
+        earlier.units != 0
+            && are_same(&self.note, &earlier.note).unwrap_or_else(|| {
+                self.units == earlier.units
+                    && self.timing.is_close(earlier.timing)
+                    && are_same(&self.order, &earlier.order) != Some(false)
+            })
     }
 }
 
 fn has_repeat(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) -> Result<bool, Problem> {
     let Some(first) = entries.first() else { return Ok(false) };
-    let happened_ms = Moment::time_of(rows, member, first)?;
-    let mut booked = BTreeMap::<Subject, i64>::new();
-    for entry in entries {
-        // A second receipt under one delivery note has been refused already.
-        let is_guarded = entry.kind == EntryKind::Receipt && entry.details.delivery_note.is_some();
-        if !is_guarded && entry.kind != EntryKind::Adjustment && entry.details.serial.is_none() {
-            *booked.entry(Subject::of(rows, member, entry)?).or_default() += units(entry);
-        }
-    }
-    let has_note = first.details.delivery_note.is_some();
-    let since_ms = if has_note { 0 } else { happened_ms.saturating_sub(REPEAT_WINDOW_MS) };
-    // The node splits a line by order, so the parts of a booking are added up. They share their time.
-    let mut earlier = BTreeMap::<(Subject, u64), i64>::new();
-    let mut batches = Vec::from_iter(booked.keys().map(|it| &it.batch));
-    batches.dedup();
+    let batches = BTreeSet::from_iter(entries.iter().map(|it| (it.product.as_str(), it.lot.as_str())));
+    // A second receipt under one delivery note has been refused already.
+    let is_noted_return = entries.iter().any(|it| it.is_removal() && it.details.delivery_note.is_some());
+    let since_ms = if is_noted_return { 0 } else { Timing::of(rows, member, first)?.since_ms() };
+    let booked = parts(rows, member, entries.iter().map(|it| (it, units(it))))?;
     for batch in batches {
-        for (entry, units) in net_entries(rows, member, batch, (first.number, since_ms))? {
-            if has_note || Moment::time_of(rows, member, &entry)?.abs_diff(happened_ms) <= REPEAT_WINDOW_MS {
-                *earlier.entry((Subject::of(rows, member, &entry)?, entry.time_ms)).or_default() += units;
+        let earlier = net_entries(rows, member, batch, (first.number, since_ms))?;
+        for ((subject, _), part) in parts(rows, member, earlier.iter().map(|(entry, units)| (entry, *units)))? {
+            if booked.get(&(subject, first.time_ms)).is_some_and(|it| it.repeats(&part)) {
+                return Ok(true);
             }
         }
     }
-    Ok(earlier.iter().any(|((subject, _), units)| {
-        *units != 0 && booked.get(subject).is_some_and(|again| has_note || again == units)
-    }))
+    Ok(false)
+}
+
+/// Adds entries up by their subject and their time of booking.
+fn parts<'a>(
+    rows: &impl Readable,
+    member: MemberId,
+    entries: impl Iterator<Item = (&'a JournalEntry, i64)>,
+) -> NodeResult<BTreeMap<(Subject, u64), Part>> {
+    let mut parts = BTreeMap::new();
+    let is_compared = |it: &JournalEntry| {
+        !matches!(it.kind, EntryKind::Dispense | EntryKind::Undo | EntryKind::Adjustment) && it.details.serial.is_none()
+    };
+    for (entry, units) in entries.filter(|(it, _)| is_compared(it)) {
+        let subject = Subject {
+            batch: (entry.product.clone(), entry.lot.clone()),
+            kind: entry.kind,
+            sites: (entry.site, entry.details.other_site),
+            source: SOURCES.get(rows, &(member, entry.number))?.or_else(|| entry.details.dispensing.clone()),
+        };
+        let part = Part {
+            units: 0,
+            timing: Timing::of(rows, member, entry)?,
+            note: entry.details.delivery_note.as_deref().map(fold),
+            order: entry.details.order.clone().filter(|_| entry.kind == EntryKind::Receipt || entry.sale().is_some()),
+        };
+        parts.entry((subject, entry.time_ms)).or_insert(part).units += units;
+    }
+    Ok(parts)
 }
 
 /// Lists a batch's entries before the number `before` and from `since_ms` on, with their units after any corrections.
 fn net_entries(
     rows: &impl Readable,
     member: MemberId,
-    (product, lot): &(String, String),
+    (product, lot): (&str, &str),
     (before, since_ms): (u64, u64),
 ) -> Result<Vec<(JournalEntry, i64)>, Problem> {
     let keys = BATCH_ENTRIES.under(rows, &(member, names::product(product)?, names::lot(lot)?)).descending().keys();

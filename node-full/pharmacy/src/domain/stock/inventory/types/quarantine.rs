@@ -94,6 +94,9 @@ pub struct HoldsPlaced {
     pub problems: Vec<Option<serde_json::Value>>,
     /// True if the packs are blocked on this node, and their hold waits for the validators.
     pub is_pending: bool,
+    /// True if the same counted stock was put on hold a few minutes ago. Over HTTP, this is a warning.
+    #[serde(skip)]
+    pub is_repeat: bool,
 }
 
 /// A request to end a hold.
