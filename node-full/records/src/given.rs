@@ -204,7 +204,7 @@ impl FhirResource {
         keys.iter().flat_map(|key| lots.iter().map(|lot| RecordTag::Medicine(key.clone(), LotKey::new(lot)))).collect()
     }
 
-    fn is_dose(&self) -> bool {
+    pub(crate) fn is_dose(&self) -> bool {
         matches!(self.kind(), FhirResourceType::MedicationDispense | FhirResourceType::Immunization) && self.was_given()
     }
 

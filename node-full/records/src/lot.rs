@@ -7,8 +7,10 @@ use crate::{
     damaged,
     index::RecordTag,
     record_filter::RecordFilter,
+    storage::ResourceMeta,
     tables::RecordTransaction,
 };
+use jiff::Timestamp;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -131,6 +133,40 @@ impl PatientRecordStore {
             Ok(false)
         })
     }
+
+    /// Returns true if the patient of `record` got more of `batch` at most `window_ms` apart from it, and still has some.
+    pub fn has_dose_near(
+        &self,
+        member: MemberId,
+        record: ResourceId,
+        batch: LotQuery<'_>,
+        window_ms: u64,
+    ) -> Result<bool> {
+        self.snapshot(|storage| {
+            let read = |id| -> Result<_> {
+                let meta = storage.metadata(id)?.ok_or_else(damaged)?;
+                let resource = storage.version(id, &meta, meta.version)?.0.resource;
+                Ok((time_of(&resource, &meta), resource))
+            };
+            let (time_ms, _) = read(record)?;
+            for id in storage.tagged_about(member, &lot_tag(batch.lot), record.patient())? {
+                let (other_ms, other) = read(id)?;
+                let is_returned = other.elements().any(|it| it.path == "quantity.value" && it.value == "0");
+                let is_near = id != record && other_ms.abs_diff(time_ms) <= window_ms;
+                if is_near && other.is_dose() && other.was_given() && !is_returned && other.mentions_lot(batch) {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
+        })
+    }
+}
+
+/// Returns the time of a dispensing or vaccination. A day without a time counts from its noon in UTC.
+pub(crate) fn time_of(record: &FhirResource, meta: &ResourceMeta) -> u64 {
+    let text = record.value("whenHandedOver").or_else(|| record.value("occurrenceDateTime")).unwrap_or_default();
+    let time = text.parse::<Timestamp>().or_else(|_| format!("{text}T12:00Z").parse());
+    time.ok().and_then(|time| time.as_millisecond().try_into().ok()).unwrap_or(meta.since.0)
 }
 
 /// The records to examine in one request, and the cursor for the next if more remain.

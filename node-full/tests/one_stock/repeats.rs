@@ -8,7 +8,7 @@ use super::{
     prescriptions::{DISPENSE, with},
     region,
     removals::removal,
-    units, warnings,
+    tablets, units, warnings,
     wholesale::{SHIP, TAKE_BACK, goods, order_counted},
 };
 use crate::{
@@ -196,7 +196,7 @@ async fn a_second_dose_warns_within_ten_minutes_of_when_the_first_was_given() {
     staff.buy(&gtin(1), 10, "10").await;
     let [counted, pack] = [batch_code(&gtin(1), "A1"), pack_code(&gtin(1), "A1", "S1")];
     staff.receive(json!([{ "code": pack }])).await;
-    let patients = [staff.patient().await, staff.patient().await];
+    let patients = [staff.patient().await, staff.patient().await, staff.patient().await];
     let warns = async |path: &str, code: &str, patient: usize, count| {
         let given =
             staff.post(path, json!({ "patient": patients[patient], "code": code, "quantity": units(count) })).await;
@@ -206,6 +206,7 @@ async fn a_second_dose_warns_within_ten_minutes_of_when_the_first_was_given() {
         wait(&node, hours);
         assert_eq!(warns(DISPENSE, &pack, patient, 1).await, is_repeat);
     }
+    wait(&node, 1);
     let first = as_of_now(&node, DISPENSE);
     wait(&node, 1);
     let second = as_of_now(&node, DISPENSE);
@@ -213,7 +214,68 @@ async fn a_second_dose_warns_within_ten_minutes_of_when_the_first_was_given() {
     for (path, count, is_repeat) in [(&first, 1, false), (&second, 1, false), (&second, 2, true)] {
         assert_eq!(warns(path, &counted, 0, count).await, is_repeat, "{path}");
     }
-    for code in [&counted, &pack] {
-        assert_eq!([warns(DISPENSE, code, 1, 1).await, warns(&first, code, 1, 1).await], [false, true], "{code}");
+    for (code, patient) in [(&counted, 1), (&pack, 2)] {
+        assert_eq!(
+            [warns(DISPENSE, code, patient, 1).await, warns(&first, code, patient, 1).await],
+            [false, true],
+            "{code}"
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dose_warns_after_one_of_the_other_kind_of_stock_unless_that_came_back() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let codes = [
+        batch_code(&gtin(1), "A1"),
+        pack_code(&gtin(1), "A1", "S1"),
+        pack_code(&gtin(1), "A1", "S2"),
+        batch_code(&gtin(2), "A1"),
+    ];
+    staff.buy(&gtin(1), 10, "10").await;
+    let other =
+        json!({ "code": codes[3], "quantity": 5, "medicine": with(tablets("Samplex"), "holder", "Other Pharma") });
+    staff.receive(json!([{ "code": codes[1] }, { "code": codes[2] }, other])).await;
+    let pairs = [(0, 1, true), (1, 0, true), (1, 2, false), (1, 3, false), (3, 1, false)];
+    for ((first, second, is_alike), is_returned) in
+        pairs.into_iter().map(|it| (it, false)).chain(pairs[..2].iter().map(|it| (*it, true)))
+    {
+        let patient = staff.patient().await;
+        let give = async |at: usize| {
+            staff.post(DISPENSE, json!({ "patient": patient, "code": codes[at], "quantity": units(1) })).await
+        };
+        let given = give(first).await;
+        if is_returned {
+            staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "code": codes[first] })).await;
+        }
+        let is_warned = give(second).await.to_string().contains("repeated-dispensing");
+        assert_eq!(is_warned, is_alike && !is_returned, "{first} {second} {is_returned}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_order_warns_if_the_same_one_was_just_placed() {
+    let node = TestNode::region(&unlimited()).await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let (outside, member) = (json!({ "name": "North" }), json!({ "member": OTHER_HOSPITAL }));
+    for (hours, supplier, quantity, is_cancelled, expected) in [
+        (0, &outside, 5, true, ""),
+        (0, &outside, 5, false, ""),
+        (0, &outside, 6, false, ""),
+        (0, &member, 5, false, ""),
+        (0, &member, 5, false, "repeated-order"),
+        (0, &outside, 5, false, "repeated-order"),
+        (1, &outside, 5, false, ""),
+    ] {
+        wait(&node, hours);
+        let lines = json!([{ "product": gtin(1), "name": "Examplol", "quantity": quantity }]);
+        let placed = staff.send("/v1/purchase-orders", &json!({ "supplier": supplier, "lines": lines })).await;
+        assert_eq!((placed.status.as_u16(), warnings(&placed)), (201, expected), "{supplier} {quantity}");
+        if is_cancelled {
+            staff
+                .post(&format!("/v1/purchase-orders/{}/cancel", placed.json()["id"].as_str().unwrap()), json!({}))
+                .await;
+        }
     }
 }

@@ -47,7 +47,7 @@ export const hasWarning = ({ headers }: Response, warning: Schema<"RequestWarnin
  */
 export const apiEvents = new EventTarget();
 
-/** The warnings about goods that were just moved. Each is also an event. */
+/** The warnings about goods that were just moved or ordered. Each is also an event. */
 export const DOUBTS = [
   "unidentified-medicine",
   "recall-reported",
@@ -57,6 +57,7 @@ export const DOUBTS = [
   "returned-without-order",
   "returned-past-supplier",
   "repeated-entry",
+  "repeated-order",
 ] as const;
 
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
@@ -77,7 +78,7 @@ async function send(request: Request, onPart?: PartListener): Promise<Response> 
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
-    if (/^\/v1\/(packs\/|dispensings\/(return|undo)|stock\/(move|ship|return|write-off|customer-return|holds))/.test(pathname)) {
+    if (/^\/v1\/(packs\/|purchase-orders|dispensings\/(return|undo)|stock\/(move|ship|return|write-off|customer-return|holds))/.test(pathname)) {
       for (const doubt of DOUBTS) if (hasWarning(response, doubt)) apiEvents.dispatchEvent(new Event(doubt));
     }
     return response;

@@ -89,6 +89,8 @@ pub enum Warning {
     ReturnedPastSupplier,
     /// The same quantity was booked a few minutes ago, or its batch returned under the same delivery note. Both entries count.
     RepeatedEntry,
+    /// The same goods were ordered from this supplier a few minutes ago. Both orders count.
+    RepeatedOrder,
 }
 
 impl Warning {

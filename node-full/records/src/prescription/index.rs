@@ -5,6 +5,7 @@ use super::{MedicineCoding, identity};
 use crate::{
     AccessAction, AccessContext, DispensingNotes, FhirResource, FhirResourceType, Fill, MedicationOrder,
     PatientRecordStore, ResourceId, damaged,
+    lot::time_of,
     storage::ResourceMeta,
     tables::{PRESCRIPTIONS, RecordTransaction},
 };
@@ -357,13 +358,6 @@ impl Row {
         }
         Ok(self.reservations.len() < before)
     }
-}
-
-/// Returns the time of a dispensing or vaccination. A day without a time counts from its noon in UTC.
-fn time_of(record: &FhirResource, meta: &ResourceMeta) -> u64 {
-    let text = record.value("whenHandedOver").or_else(|| record.value("occurrenceDateTime")).unwrap_or_default();
-    let time = text.parse::<Timestamp>().or_else(|_| format!("{text}T12:00Z").parse());
-    time.ok().and_then(|time| time.as_millisecond().try_into().ok()).unwrap_or(meta.since.0)
 }
 
 /// Counts a record against the lines whose number it names. Among several medicines, it prefers its own.

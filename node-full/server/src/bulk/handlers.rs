@@ -198,7 +198,7 @@ fn book<R: DeserializeOwned>(
     let booking = booking(context)?;
     block_in_place(|| {
         let entries = perform(node, booking, &request)?;
-        let warning = repeats::warning(&node.view(), booking.member, &entries);
+        let warning = repeats::committed_warning(node, booking.member, &entries);
         Ok(warnings::attach(created(entries), warning))
     })
 }

@@ -227,6 +227,10 @@ export const MESSAGES = defineMessages({
     "The same goods were booked a few minutes ago, or returned under the same delivery note. Both entries count. If you entered them twice, reverse one on the stock card. Release a second hold, undo a move by moving back, and correct the partial write-off of a pack with a serial by a stocktake.",
     "几分钟前已登记过相同的药品，或该单号下已退过该批号，两笔均已入账。如属重复录入，请在明细账中冲红其中一笔；重复隔离请解除一条，调拨请原路调回，有追溯码药品的部分报损请通过盘点更正。",
   ],
+  repeatedOrder: [
+    "The same goods were ordered from this supplier a few minutes ago. Both orders count. If you entered the order twice, cancel one.",
+    "几分钟前已向该供应商订过相同的药品，两张订单均有效。如属重复下单，请取消一张。",
+  ],
   returnedPastSupplier: [
     "You bought the packs that you have just returned from another member. They stay on that order, and the node cannot credit them. Settle the refund outside the node, or cancel the return and send them to your supplier.",
     "刚才退货的药品购自另一成员单位，仍计入原订单，本系统无法为其开具红字发票。请另行结算退款，或取消退货后退给原供货单位。",

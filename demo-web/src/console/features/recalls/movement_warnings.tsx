@@ -34,4 +34,5 @@ const TEXTS = {
   "returned-without-order": "returnedWithoutOrder",
   "returned-past-supplier": "returnedPastSupplier",
   "repeated-entry": "repeatedEntry",
+  "repeated-order": "repeatedOrder",
 } as const;

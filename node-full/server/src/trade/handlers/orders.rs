@@ -5,7 +5,7 @@ use crate::http::{
     query::Query,
     request,
     request::{MemberContext, RequestContext},
-    response,
+    response, warnings,
 };
 use axum::{
     body::Bytes,
@@ -35,7 +35,8 @@ pub(crate) async fn create(
 ) -> Result<Response, Problem> {
     let new = request::json_with_names(&context, &bytes)?;
     let order = orders::create(app.submitter(), &request::member_request(&context)?, &new).await?;
-    Ok(response::with_status(StatusCode::CREATED, &order))
+    let warning = block_in_place(|| orders::view::repeat_warning(&app.node, &order));
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &order), warning))
 }
 
 /// The filters for orders.

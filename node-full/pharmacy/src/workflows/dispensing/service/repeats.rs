@@ -3,51 +3,69 @@
 use super::{Handout, counted::booking_of, scanned_pack};
 use crate::{
     domain::{
+        medicines::service::links,
         pack_history::HistoryReader,
         stock::counted::service::{
-            dispensing::{self as journal, Dispensing},
-            repeats::Timing,
+            batch::Batch,
+            dispensing as journal,
+            repeats::{REPEAT_WINDOW_MS, Timing},
         },
         stock::late::LATE_REQUESTS,
     },
     workflows::dispensing::types::DispensingRecord,
 };
-use medproof_core::header::UnixMillis;
+use medproof_basics::identifiers::product_text;
+use medproof_core::{header::UnixMillis, identity::PackId};
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::problem::Problem;
-use medproof_records::DispensingKey;
+use medproof_records::{DispensingKey, LotQuery};
 
 impl Handout<'_> {
-    /// Returns true if the patient of `done` got the same goods just before.
+    /// Returns true if the patient of `done` got the same goods just before. Two packs with serials are different goods.
     pub(super) fn is_repeat(&self, done: &DispensingRecord) -> Result<bool, Problem> {
-        match booking_of(self.node, self.call.caller.member, done)? {
-            Some(dispensing) => self.repeats_batch(done, &dispensing),
-            None => self.repeats_pack(done),
-        }
-    }
-
-    fn repeats_batch(&self, done: &DispensingRecord, dispensing: &Dispensing) -> Result<bool, Problem> {
-        let (node, member) = (self.node, self.call.caller.member);
-        let (entry, batch) = dispensing.entry_and_batch(node)?;
-        let view = node.view();
-        let timing = Timing::of(&view, member, &entry)?;
-        if let Some(record) = &done.record
-            && !self.records.has_other_of_lot(member, record.parse()?, batch.lot.as_str(), UnixMillis(0))?
-        {
+        let (view, member) = (self.node.view(), self.call.caller.member);
+        let index = LedgerIndex::new(&view);
+        let timing = Timing { booked_ms: done.time_ms, late_ms: self.late.map(|it| it.time_ms) };
+        let record = done.record.as_deref().map(str::parse).transpose()?;
+        let counted = booking_of(self.node, member, done)?;
+        let (batch, pack) = if let Some(dispensing) = &counted {
+            (dispensing.entry_and_batch(self.node)?.1, None)
+        } else {
+            let pack = scanned_pack(&index, &self.request.code)?;
+            let Some(leaf) = index.lot_of(&pack)? else { return Ok(false) };
+            (Batch::find(&index, &pack.product, &leaf.lot)?, Some(pack))
+        };
+        let lot = batch.lot.as_str();
+        if !record.map_or(Ok(true), |it| self.records.has_other_of_lot(member, it, lot, UnixMillis(0)))? {
             return Ok(false);
         }
-        let key = |it: &Dispensing| it.link_key(&LedgerIndex::new(&view));
-        for earlier in journal::of_batch(&view, member, &batch, Some(entry.number))?.0 {
-            let (other, _) = earlier.entry_and_batch(node)?;
-            if other.time_ms < timing.since_ms() {
+        if self.has_counted_dose(&index, &batch, timing)? {
+            return Ok(true);
+        }
+        if let Some(pack) = pack {
+            return self.has_portion(&index, &pack, timing);
+        }
+        // The journal lacks the doses from packs with serials.
+        let codes = links::record_codes(&index, member, &product_text(&batch.product))?;
+        let batch = LotQuery { codes: &codes, lot };
+        Ok(record.map_or(Ok(false), |it| self.records.has_dose_near(member, it, batch, REPEAT_WINDOW_MS))?)
+    }
+
+    /// Looks for another dose from the counted stock of a batch.
+    fn has_counted_dose(&self, index: &LedgerIndex<'_>, batch: &Batch, timing: Timing) -> Result<bool, Problem> {
+        let member = self.call.caller.member;
+        for earlier in journal::of_batch(index.view(), member, batch, None)?.0 {
+            let (entry, _) = earlier.entry_and_batch(self.node)?;
+            if entry.time_ms < timing.since_ms() {
                 if earlier.corrected_entry.is_some() {
                     continue;
                 }
                 break;
             }
-            if earlier.returned < earlier.amount
-                && Timing::of(&view, member, &other)?.is_close(timing)
-                && self.records.is_same_patient(&key(dispensing)?, &key(&earlier)?)?
+            if earlier.id != self.call.id.0
+                && earlier.returned < earlier.amount
+                && Timing::of(index.view(), member, &entry)?.is_close(timing)
+                && self.records.is_linked_to(&earlier.link_key(index)?, self.patient)?
             {
                 return Ok(true);
             }
@@ -56,14 +74,11 @@ impl Handout<'_> {
     }
 
     /// Looks for another portion of the same pack.
-    fn repeats_pack(&self, done: &DispensingRecord) -> Result<bool, Problem> {
-        let timing = Timing { booked_ms: done.time_ms, late_ms: self.late.map(|it| it.time_ms) };
-        let (view, member) = (self.node.view(), self.call.caller.member);
-        let index = LedgerIndex::new(&view);
-        let pack = scanned_pack(&index, &self.request.code)?;
-        for earlier in &HistoryReader::new(&index).read(&pack)?.dispensings {
-            let key = DispensingKey::new(member, &earlier.id, &index.paths().pack(&pack));
-            let late_ms = LATE_REQUESTS.get(&view, &(member, earlier.id))?.map(|it| it.time_ms);
+    fn has_portion(&self, index: &LedgerIndex<'_>, pack: &PackId, timing: Timing) -> Result<bool, Problem> {
+        let member = self.call.caller.member;
+        for earlier in &HistoryReader::new(index).read(pack)?.dispensings {
+            let key = DispensingKey::new(member, &earlier.id, &index.paths().pack(pack));
+            let late_ms = LATE_REQUESTS.get(index.view(), &(member, earlier.id))?.map(|it| it.time_ms);
             if earlier.id != self.call.id
                 && earlier.outstanding() > 0
                 && timing.is_close(Timing { booked_ms: earlier.head.time.0, late_ms })

@@ -15,6 +15,7 @@ use medproof_basics::{
     error::Result as NodeResult,
 };
 use medproof_core::identity::MemberId;
+use medproof_ledger::node::Node;
 use medproof_platform::api::{names, problem::Problem, warning::Warning};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,8 +23,13 @@ use std::{
 };
 
 /// Returns a warning if the `entries` of one booking repeat an earlier one. A failure to compare them warns too.
-pub fn warning(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) -> Option<Warning> {
+pub(crate) fn warning(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) -> Option<Warning> {
     (!matches!(has_repeat(rows, member, entries), Ok(false))).then_some(Warning::RepeatedEntry)
+}
+
+/// Returns a warning if the `entries` that a request has just committed repeat an earlier booking.
+pub fn committed_warning(node: &Node, member: MemberId, entries: &[JournalEntry]) -> Option<Warning> {
+    warning(&node.view(), member, entries)
 }
 
 /// Like [`warning`], for the units that a request has taken back from a patient.

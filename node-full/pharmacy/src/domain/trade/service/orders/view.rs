@@ -7,6 +7,7 @@ use super::{
     open, product_key,
     tally::{Progress, Tally},
 };
+use crate::domain::stock::counted::service::repeats::REPEAT_WINDOW_MS;
 use crate::domain::trade::{
     service as trade,
     types::orders::{OrderLine, OrderMatch, OrderStatus, PurchaseOrder, PurchaseOrderPage},
@@ -14,7 +15,7 @@ use crate::domain::trade::{
 use medproof_basics::clock;
 use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_platform::api::{invalid, names, names::product_text, problem::Problem};
+use medproof_platform::api::{invalid, names, names::product_text, problem::Problem, warning::Warning};
 
 /// The filters and the page of a list of orders.
 pub struct OrderQuery<'a> {
@@ -77,6 +78,22 @@ pub fn search(node: &Node, member: MemberId, part: &str, limit: usize) -> Result
     let mut heads = orders.with_number_part(member, part)?;
     heads.sort_by_key(|head| (head.time_ms, head.id));
     heads.into_iter().rev().take(limit).map(|head| describe(orders, &Order::load(orders, head)?)).collect()
+}
+
+/// Warns if the buyer ordered the same goods from the same supplier a few minutes before. A failed read is no error.
+pub fn repeat_warning(node: &Node, placed: &PurchaseOrder) -> Option<Warning> {
+    let orders = &Orders::read(node).ok()?;
+    let order = Order::with_id(orders, trade::id(&placed.id)?).ok()?;
+    let (head, quantities) = (&order.head, order.quantities(&orders.index()).ok()??);
+    let recent = orders.newest(head.buyer, None).take(MAX_EXAMINED_ORDERS).map_while(Result::ok);
+    recent
+        .take_while(|it| it.time_ms + REPEAT_WINDOW_MS >= head.time_ms)
+        .filter(|it| it.id != head.id && it.buyer == head.buyer)
+        .filter_map(|it| Order::load(orders, it).ok())
+        .filter(|it| it.supplier == order.supplier)
+        .filter(|it| it.quantities(&orders.index()).ok().flatten().as_ref() == Some(&quantities))
+        .any(|it| describe(orders, &it).is_ok_and(|it| it.status != OrderStatus::Cancelled))
+        .then_some(Warning::RepeatedOrder)
 }
 
 /// Derives an order's progress and status.
