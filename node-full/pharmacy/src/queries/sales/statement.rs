@@ -122,7 +122,11 @@ fn figures(
             .add(batch.account.holding.units, batch.account.holding.value());
     }
     let mut unpriced = BTreeMap::<BatchKey, i64>::new();
+    let mut uncosted = BTreeMap::<BatchKey, Vec<i64>>::new();
     history.replay(&mut |key, prices, posting| {
+        if let Posting::Purchase(units, None) = posting {
+            uncosted.entry(key.clone()).or_default().push(units);
+        }
         let Some((row, imported)) = figures.get_mut(key) else { return Ok(()) };
         let mut sell = |units: i64, amount, price: Option<UnitValue>| {
             if price.is_none() {
@@ -147,11 +151,16 @@ fn figures(
         Ok(())
     })?;
     for (key, batch) in &history.batches {
-        let (row, _) = figures.entry(key.clone()).or_default();
+        let (row, imported) = figures.entry(key.clone()).or_default();
         row.closing.add(batch.account.holding.units, batch.account.holding.value());
         // Sales without a price that were all undone leave nothing missing.
         if unpriced.get(key) == Some(&0) {
             row.revenue.missing = 0;
+        }
+        // Nor do receipts without a cost that were all reversed. A posting without units is an unknown change of cost.
+        if uncosted.get(key).is_some_and(|units| !units.contains(&0) && units.iter().sum::<i64>() == 0) {
+            row.purchases.missing = 0;
+            row.derive_corrections(*imported);
         }
     }
     Ok(figures)
@@ -193,6 +202,15 @@ impl ValueColumns<Sum> {
         self.corrections.add(units, amount.or((units == 0).then_some(0)));
         self.closing = Sum::default();
         self.add(&Self { opening: Sum::default(), ..next.clone() });
+    }
+
+    /// Sets the corrections to the amount that balances the row, if all other amounts are known.
+    fn derive_corrections(&mut self, imported: Sum) {
+        let added = self.opening.plus(imported).plus(self.purchases);
+        let left = self.returns.plus(self.sales).plus(self.losses).plus(self.closing);
+        if let Some(known) = difference(left.amount(), added.amount()) {
+            self.corrections = Sum { known, missing: 0, ..self.corrections };
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
