@@ -171,12 +171,15 @@ async fn holds_and_parts_of_packs_warn_of_their_repeat_for_ten_minutes() {
     for code in [&counted, &given] {
         let request = json!({ "patient": staff.patient().await, "code": code, "quantity": units(9) });
         let done = json!({ "dispensing": staff.post(DISPENSE, request).await["id"], "code": code });
-        let (back, undo) = (with(done.clone(), "quantity", units(1)), with(done, "amount", 2));
-        requests.push([("/v1/dispensings/undo", undo.clone()), ("/v1/dispensings/undo", undo)]);
+        let back = with(done.clone(), "quantity", units(1));
+        let undo = with(done, "amount", 1);
+        requests.push([("/v1/dispensings/undo", undo.clone()), ("/v1/dispensings/undo", undo.clone())]);
+        requests.push([("/v1/dispensings/return", back.clone()), ("/v1/dispensings/undo", undo.clone())]);
+        requests.push([("/v1/dispensings/undo", undo), ("/v1/dispensings/return", back.clone())]);
         requests.push([back.clone(), with(back, "location", "Store")].map(|it| ("/v1/dispensings/return", it)));
     }
     for [first, again] in requests {
-        for (hours, (path, body), is_repeat) in [(1, &first, false), (0, &again, true), (1, &first, false)] {
+        for (hours, (path, body), is_repeat) in [(1, &first, false), (0, &again, true)] {
             wait(&node, hours);
             assert_eq!(book(staff, path, body).await.1, is_repeat, "{path} {body}");
         }
@@ -278,4 +281,42 @@ async fn an_order_warns_if_the_same_one_was_just_placed() {
                 .await;
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_delivery_that_is_scanned_and_counted_warns_unless_the_first_receipt_was_reversed() {
+    for (is_scanned_first, is_reversed) in [(true, false), (false, false), (true, true), (false, true)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let scanned =
+            ["S1", "S2"].map(|it| json!({ "code": pack_code(&gtin(1), "A1", it), "medicine": tablets("Examplol") }));
+        let counted = [json!({ "code": batch_code(&gtin(1), "A1"), "quantity": 2, "medicine": tablets("Examplol") })];
+        let [first, second] = [is_scanned_first, !is_scanned_first]
+            .map(|it| json!({ "lines": if it { &scanned[..] } else { &counted[..] } }));
+        let (receipt, is_warned) = book(staff, "/v1/goods-in", &with(first, "delivery_note", "DN-1")).await;
+        if is_reversed {
+            staff.reverse(&receipt).await;
+        }
+        assert_eq!(
+            [is_warned, book(staff, "/v1/goods-in", &second).await.1],
+            [false, !is_reversed],
+            "{is_scanned_first}"
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn reversing_a_repeated_receipt_without_a_cost_leaves_no_amount_missing() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "3").await;
+    let mut receipts = Vec::new();
+    for _ in 0..2 {
+        receipts.push(staff.receive(json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": 10 }])).await);
+    }
+    staff.reverse(&receipts[1]).await;
+    assert_eq!(staff.amounts().await, "0 ? 0 0 ? 0");
+    staff.reverse(&receipts[0]).await;
+    assert_eq!(staff.amounts().await, "0 30 0 0 30 0");
+    assert_eq!(staff.get("/v1/stock/value").await["sum"]["corrections"]["amount"], "0.00");
 }

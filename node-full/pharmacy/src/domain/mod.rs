@@ -21,3 +21,6 @@ pub mod stock;
 pub mod suspects;
 pub(crate) mod temperature;
 pub mod trade;
+
+/// The time within which a second entry may be a repeat of the first.
+pub(crate) const REPEAT_WINDOW_MS: u64 = 10 * 60_000;

@@ -106,6 +106,12 @@ impl DispensingHistory {
         })
     }
 
+    /// Returns the time and the units of the last event that put units of `dispensing` back into the pack.
+    pub(crate) fn last_put_back(&self, dispensing: &DispensingEvent) -> Option<(u64, u16)> {
+        let id = Some(dispensing.head.id());
+        self.changes.iter().rfind(|it| it.dispensing == id).map(|it| (it.time_ms, it.amount.get()))
+    }
+
     pub(crate) fn find(&self, id: &Digest) -> Option<&DispensingEvent> {
         self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
     }

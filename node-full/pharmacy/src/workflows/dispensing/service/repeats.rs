@@ -3,21 +3,23 @@
 use super::{Handout, counted::booking_of, scanned_pack};
 use crate::{
     domain::{
+        REPEAT_WINDOW_MS,
         medicines::service::links,
-        pack_history::HistoryReader,
-        stock::counted::service::{
-            batch::Batch,
-            dispensing as journal,
-            repeats::{REPEAT_WINDOW_MS, Timing},
-        },
+        pack_history::{HistoryReader, LOOSE_RETURNS},
+        stock::counted::service::{batch::Batch, dispensing as journal, repeats::Timing, writer},
+        stock::counted::types::EntryKind,
         stock::late::LATE_REQUESTS,
     },
     workflows::dispensing::types::DispensingRecord,
 };
 use medproof_basics::identifiers::product_text;
-use medproof_core::{header::UnixMillis, identity::PackId};
-use medproof_ledger::index::LedgerIndex;
-use medproof_platform::api::problem::Problem;
+use medproof_core::{
+    hash::Digest,
+    header::UnixMillis,
+    identity::{MemberId, PackId},
+};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::{problem::Problem, warning::Warning};
 use medproof_records::{DispensingKey, LotQuery};
 
 impl Handout<'_> {
@@ -89,4 +91,16 @@ impl Handout<'_> {
         }
         Ok(false)
     }
+}
+
+/// Warns if the same units of a pack's dispensing have just come back twice: as a patient's return, and by an undo.
+pub(super) fn mixed_return_warning(node: &Node, member: MemberId, pack: &PackId, id: &Digest) -> Option<Warning> {
+    let view = node.view();
+    let history = HistoryReader::new(&LedgerIndex::new(&view)).read(pack).ok()?;
+    let (booked_ms, amount) = history.last_put_back(history.find(id)?)?;
+    let (_, request) = LOOSE_RETURNS.get(&view, &(pack.clone(), *id)).ok()??;
+    let entries = writer::booked_under(&view, member, &request, EntryKind::PatientReturn).ok()?;
+    let entry = entries.iter().find(|it| it.kind == EntryKind::PatientReturn)?;
+    let is_close = Timing::of(&view, member, entry).ok()?.is_close(Timing { booked_ms, late_ms: None });
+    (is_close && entry.units?.change == i64::from(amount)).then_some(Warning::RepeatedEntry)
 }

@@ -3,7 +3,7 @@
 //! Units from a pack with a serial do not go into that pack again. They become counted stock of its batch, so the return
 //! needs no event and has no deadline.
 
-use super::{completed, counted, scanned_pack, sync, witnessed};
+use super::{completed, counted, repeats::mixed_return_warning, scanned_pack, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::own,
@@ -73,7 +73,8 @@ pub fn book_as_of(
         append(journal, (&pack, &id), site, request, late)
     })?;
     let mut done = completed(node, records, &pack, &id)?;
-    done.warnings.extend(repeats::return_warning(&node.view(), counted::booking(&call)));
+    let warning = repeats::return_warning(&node.view(), counted::booking(&call));
+    done.warnings.extend(warning.or_else(|| mixed_return_warning(node, call.caller.member, &pack, &id)));
     // Omit the record ID, because quality assurance staff can book a return but must not see the patient's record.
     Ok(DispensingRecord { record: None, record_type: None, ..done })
 }

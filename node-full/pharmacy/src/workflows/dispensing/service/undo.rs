@@ -7,7 +7,9 @@
 //! After the undo period, or once the pack has left the stock, only a correction is possible: a pharmacist or quality
 //! assurance undoes all of the dispensing, with a reason.
 
-use super::{completed, counted, departed_pack, late_pack, scanned_pack, sync, witnessed};
+use super::{
+    completed, counted, departed_pack, late_pack, repeats::mixed_return_warning, scanned_pack, sync, witnessed,
+};
 use crate::{
     domain::{
         action::ActionParams,
@@ -122,7 +124,10 @@ pub(super) async fn reverse(
             .send(submitter, call)
             .await
             .map_err(|problem| advise_correction(problem, has_departed, is_correction))?;
-        warning = block_in_place(|| packs::repeat_warning(submitter.node, &receipt));
+        warning = block_in_place(|| {
+            packs::repeat_warning(submitter.node, &receipt)
+                .or_else(|| mixed_return_warning(submitter.node, member, &reversal.pack, &dispensing))
+        });
         block_in_place(|| sync::explain_surplus(submitter.node, member, &call.id, &reversal.pack))?;
         late_pack::restore_missing(submitter, member, &reversal.pack).await?;
         holds::quarantine_spoiled(submitter, call, vec![request.code.clone()]).await;

@@ -257,7 +257,9 @@ impl<'a> Receiving<'a> {
             counted::book(self.submitter.node, journal, &papers, plan, progress.source)
         })?;
         entries.iter().try_for_each(|entry| RECEIPT_OF_ENTRY.insert(tx, &(member, entry.number), &request))?;
-        stored.receipt.warnings.extend(bulk::repeats::warning(tx, member, &entries));
+        let is_repeat = bulk::repeats::warning(tx, member, &entries).is_some()
+            || super::repeats::has_repeat(tx, member, &stored.receipt)?;
+        stored.receipt.warnings.extend(is_repeat.then_some(Warning::RepeatedEntry));
         alert_to_reports(tx, self.submitter.node, member, plan)?;
         for (error, reason) in &plan.overridden {
             record_objection(tx, self.submitter.node, member, error, reason.clone())?;

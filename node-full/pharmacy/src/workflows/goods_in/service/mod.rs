@@ -26,6 +26,7 @@ mod recalls;
 mod receipt_lines;
 pub mod receipts;
 mod record;
+mod repeats;
 mod shipments;
 mod throttle;
 

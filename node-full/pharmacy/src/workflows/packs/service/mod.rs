@@ -16,12 +16,12 @@ pub(crate) mod units;
 pub mod verdicts;
 
 use crate::domain::{
+    REPEAT_WINDOW_MS,
     action::{self, ActionParams},
     pack_history::HistoryReader,
     restrictions::{arrivals::ReturnInspection, quarantines},
     stock::{
-        counted::service::{destroyed_boxes::DestroyedBoxes, repeats::REPEAT_WINDOW_MS},
-        inventory::service::book::MOVEMENT_KINDS,
+        counted::service::destroyed_boxes::DestroyedBoxes, inventory::service::book::MOVEMENT_KINDS,
         notes::MovementNote,
     },
     trade::service::{

@@ -3,12 +3,11 @@
 use super::{
     Booking,
     batch::{Amount, Batch},
-    checked_text, location,
-    repeats::REPEAT_WINDOW_MS,
-    scan, suspect_boxes,
+    checked_text, location, scan, suspect_boxes,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
+    REPEAT_WINDOW_MS,
     medicines::service::{corrections::canonical, own},
     restrictions::{
         boxes,

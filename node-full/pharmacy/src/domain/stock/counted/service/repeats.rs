@@ -9,7 +9,10 @@ use super::{
     journal::{self, BATCH_ENTRIES},
     writer::{self, Booking},
 };
-use crate::domain::stock::counted::types::{EntryKind, JournalEntry};
+use crate::domain::{
+    REPEAT_WINDOW_MS,
+    stock::counted::types::{EntryKind, JournalEntry},
+};
 use medproof_basics::{
     db::{Readable, Table, Transaction},
     error::Result as NodeResult,
@@ -183,8 +186,6 @@ fn units(entry: &JournalEntry) -> i64 {
     entry.units.map_or(entry.change, |units| units.change)
 }
 
-/// The time within which a second entry may be a repeat of the first.
-pub(crate) const REPEAT_WINDOW_MS: u64 = 10 * 60_000;
 /// Maximum number of a batch's entries with which a booking is compared.
 const MAX_EARLIER_ENTRIES: usize = 1_000;
 

@@ -7,7 +7,7 @@ use super::{
     open, product_key,
     tally::{Progress, Tally},
 };
-use crate::domain::stock::counted::service::repeats::REPEAT_WINDOW_MS;
+use crate::domain::REPEAT_WINDOW_MS;
 use crate::domain::trade::{
     service as trade,
     types::orders::{OrderLine, OrderMatch, OrderStatus, PurchaseOrder, PurchaseOrderPage},
