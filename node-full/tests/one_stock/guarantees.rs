@@ -184,7 +184,9 @@ async fn check_routes(hospital: Staff<'_>, stock: &Stock, (is_opened, fault): (b
         let case = format!("{case} {route}: {} {}", response.status, response.text());
         let is_accepted = matches!(response.status.as_u16(), 200..=202);
         if fault == Fault::None || (fault, effect) == (Fault::Hold, Effect::Receive) {
-            assert!(is_accepted && ["", "repeated-dispensing"].contains(&warnings(&response)), "{case}");
+            // Several routes book the same quantity, one after the other.
+            let allowed = ["", "repeated-dispensing", "repeated-entry"];
+            assert!(is_accepted && allowed.contains(&warnings(&response)), "{case}");
             continue;
         }
         if route.starts_with("/fhir") {
