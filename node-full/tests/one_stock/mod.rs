@@ -11,6 +11,7 @@ mod erasure;
 mod guarantees;
 mod holds;
 mod late;
+mod late_holds;
 mod late_undo;
 mod letter_brands;
 mod letter_codes;

@@ -157,6 +157,7 @@ async fn holds_and_parts_of_packs_warn_of_their_repeat_for_ten_minutes() {
     let node = TestNode::region(&unlimited()).await;
     let staff = Staff::of(&node, HOSPITAL);
     staff.buy(&gtin(1), 20, "10").await;
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
     let [counted, given, broken] =
         [batch_code(&gtin(1), "A1"), pack_code(&gtin(1), "A1", "S1"), pack_code(&gtin(1), "A1", "S2")];
     staff.receive(json!([{ "code": given }, { "code": broken }])).await;
@@ -176,7 +177,7 @@ async fn holds_and_parts_of_packs_warn_of_their_repeat_for_ten_minutes() {
         requests.push([("/v1/dispensings/undo", undo.clone()), ("/v1/dispensings/undo", undo.clone())]);
         requests.push([("/v1/dispensings/return", back.clone()), ("/v1/dispensings/undo", undo.clone())]);
         requests.push([("/v1/dispensings/undo", undo), ("/v1/dispensings/return", back.clone())]);
-        requests.push([back.clone(), with(back, "location", "Store")].map(|it| ("/v1/dispensings/return", it)));
+        requests.push([back.clone(), with(back, "location", "ICU")].map(|it| ("/v1/dispensings/return", it)));
     }
     for [first, again] in requests {
         for (hours, (path, body), is_repeat) in [(1, &first, false), (0, &again, true)] {

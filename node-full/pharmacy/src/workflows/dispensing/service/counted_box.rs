@@ -210,9 +210,10 @@ fn stays_counted(handout: &Handout<'_>, pack: &PackId, named: &NamedBatch) -> Re
     if let Some(late) = handout.late {
         let counted = Moment::late(late).next_count(&view, &(batch.key(member), handout.location()?))?;
         let location = Location::of_site(handout.node, handout.location()?);
+        let size = own::batch_contents(&view, &LedgerIndex::new(&view), &batch.key(member))?.size();
         return Ok(counted.is_some()
             || stocktakes::service::is_running(&view, member, location)?
-            || handout.require_usable(&batch.product, &batch.lot, late).is_err());
+            || handout.require_usable((&batch.product, &batch.lot), size, late).is_err());
     }
     batch.require_usable(handout.node, member, Purpose::HandOut, *printed_expiry)?;
     stock_holds::on_box(&LedgerIndex::new(&view), member, pack)?.map_or(Ok(false), |_| Err(Restriction::Hold.problem()))

@@ -7,6 +7,7 @@ use crate::domain::{
     restrictions::{
         letters::{store, types::LetterStatus},
         spoiled, stock_holds,
+        types::HoldReason,
         usability::{Purpose, Usability},
     },
     stock::{
@@ -56,7 +57,8 @@ impl Handout<'_> {
         if LATE_REQUESTS.contains(tx, &key)? {
             return Ok(());
         }
-        let restriction = goods.lot.as_ref().and_then(|lot| self.require_usable(goods.product, lot, late).err());
+        let restriction =
+            goods.lot.as_ref().and_then(|lot| self.require_usable((goods.product, lot), goods.units, late).err());
         let mut warnings = vec![Warning::LateEntry];
         for (problem, warning) in [(restriction, Warning::UnusableStock), (objection, Warning::LatePrescription)] {
             let Some(problem) = problem else { continue };
@@ -133,8 +135,13 @@ impl Handout<'_> {
         Ok(())
     }
 
-    /// Fails if the goods must not be handed out now, or at the entry's real time.
-    pub(super) fn require_usable(&self, product: &ProductCode, lot: &Lot, late: &LateEntry) -> Result<(), Problem> {
+    /// Fails if `units` of a batch must not be handed out now, or at the entry's real time.
+    pub(super) fn require_usable(
+        &self,
+        (product, lot): (&ProductCode, &Lot),
+        units: u64,
+        late: &LateEntry,
+    ) -> Result<(), Problem> {
         let member = self.call.caller.member;
         let view = self.node.view();
         let index = LedgerIndex::new(&view);
@@ -144,9 +151,9 @@ impl Handout<'_> {
         pack.as_ref()
             .map_or_else(|| usability.require_no_recalled_box(product, lot), |it| usability.require_box(it))?;
         let batch = Batch::find(&index, product, lot)?;
-        let is_held = match pack.map_or(Ok(None), |pack| EffectiveState::of(&index, &pack))? {
+        let is_held = match pack.as_ref().map_or(Ok(None), |pack| EffectiveState::of(&index, pack))? {
             Some(state) => state.holds != 0,
-            None => batch.stock(&view, &index, member, self.location()?)?.held > 0,
+            None => self.may_be_held(&index, (&batch, pack.as_ref()), units)?,
         };
         let key = batch.key(member);
         if is_held
@@ -160,6 +167,25 @@ impl Handout<'_> {
         }
         let past = ledger_state(&index, (member, &batch), late.time_ms)?;
         past.map_or(Ok(()), |state| Err(Problem::new(Rule::State(state, RefusedObjectKind::Lot))))
+    }
+
+    /// Returns true if counted units may have been among those on hold. A few that are damaged, or that a patient has
+    /// brought back, say nothing about the others.
+    fn may_be_held(
+        &self,
+        index: &LedgerIndex<'_>,
+        (batch, pack): (&Batch, Option<&PackId>),
+        units: u64,
+    ) -> Result<bool, Problem> {
+        let (member, site) = (self.call.caller.member, self.location()?);
+        let stock = batch.stock(index.view(), index, member, site)?;
+        let holds = stock_holds::at_site(index.view(), &batch.key(member), site, stock.contents.size())?;
+        Ok(holds.iter().any(|(hold, _)| {
+            stock.free() < units
+                || hold.covered_all
+                || !matches!(hold.reason, HoldReason::Damaged | HoldReason::PatientReturn)
+                || (pack.is_some() && hold.held_box().as_ref() == pack)
+        }))
     }
 }
 

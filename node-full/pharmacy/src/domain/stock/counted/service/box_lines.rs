@@ -1,16 +1,24 @@
-//! Turns the code of a box that a patient has brought back into lines of counted stock.
+//! Turns the code of a box that is opened, or that a patient has brought back, into lines of counted stock.
 
-use super::{batch::Batch, returned_boxes, scan, surplus_boxes};
+use super::{
+    batch::{Amount, Batch},
+    booking::BookedLine,
+    returned_boxes, scan, surplus_boxes,
+};
 use crate::domain::{
     medicines::service::own,
     restrictions::stock_holds::{self, StoredHold},
     scanned,
     stock::counted::types::RequestLine,
 };
-use medproof_core::identity::{MemberId, PackId};
+use medproof_core::{
+    hash::Digest,
+    identity::{MemberId, PackId},
+    leaf::State,
+};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference};
 use medproof_platform::api::{names, problem::Problem};
-use medproof_rules::body::SiteId;
+use medproof_rules::{RefusedObjectKind, Rule, body::SiteId};
 
 /// A box with counted units, and their location if that is known.
 type ReturnedBox = (PackId, Option<SiteId>);
@@ -60,6 +68,24 @@ pub(super) fn read(
         }
     }
     Ok(lines)
+}
+
+/// Lets one pack mean the rest of a scanned box that was dispensed from without going on the ledger. Refuses an empty one.
+pub(super) fn limit_to_rest(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    line: BookedLine,
+) -> Result<BookedLine, Problem> {
+    let Some(pack) = line.scanned_box.clone().filter(|_| (line.amount.packs, line.amount.loose) == (1, 0)) else {
+        return Ok(line);
+    };
+    let contents = own::batch_contents(index.view(), index, &(member, line.product.clone(), line.lot.clone()))?;
+    let given = returned_boxes::used_up(index.view(), &(member, pack), contents, &Digest::ZERO)?;
+    match contents.size().saturating_sub(given) {
+        0 => Err(Problem::new(Rule::State(State::Dispensed, RefusedObjectKind::Pack))),
+        loose if given > 0 => Ok(BookedLine { amount: Amount { packs: 0, loose }, ..line }),
+        _ => Ok(line),
+    }
 }
 
 /// Lists a box's held parts, and then its released one. With `named`, it lists only the units under that hold.

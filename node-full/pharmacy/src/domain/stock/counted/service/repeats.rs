@@ -87,7 +87,8 @@ pub(super) fn note_source(
 struct Subject {
     batch: (String, String),
     kind: EntryKind,
-    sites: (u64, Option<u64>),
+    /// `None` for a patient's return, which is the same wherever staff put it.
+    sites: Option<(u64, Option<u64>)>,
     /// The hold, box or dispensing that the units come from.
     source: Option<String>,
 }
@@ -147,7 +148,7 @@ fn parts<'a>(
         let subject = Subject {
             batch: (entry.product.clone(), entry.lot.clone()),
             kind: entry.kind,
-            sites: (entry.site, entry.details.other_site),
+            sites: (entry.kind != EntryKind::PatientReturn).then_some((entry.site, entry.details.other_site)),
             source: SOURCES.get(rows, &(member, entry.number))?.or_else(|| entry.details.dispensing.clone()),
         };
         let part = Part {

@@ -144,7 +144,7 @@ pub(crate) fn resolve_leaving(
             let site = named_site.or(found).unwrap_or(site);
             parts.push(BookedLine { scanned_box: Some(pack), site, ..book(&part)? });
         }
-        Ok(if parts.is_empty() { vec![book(line)?] } else { parts })
+        Ok(if parts.is_empty() { vec![box_lines::limit_to_rest(index, origin.member, book(line)?)?] } else { parts })
     })?;
     Ok(resolved.concat())
 }

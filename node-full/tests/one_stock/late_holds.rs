@@ -1,0 +1,71 @@
+//! Late entries for a counted batch of which a part is on hold.
+
+use super::{HOSPITAL, Staff, batch_code, gtin, late::as_of_now, pack_code, prescriptions::DISPENSE, region, units};
+use serde_json::{Value, json};
+
+/// Enters four tablets from the box `serial` late. Returns whether that raised an alert, and whether the box stays counted.
+async fn enter_late(staff: Staff<'_>, serial: &str) -> [bool; 2] {
+    let code = pack_code(&gtin(1), "A1", serial);
+    let request = json!({ "patient": staff.patient().await, "code": code, "quantity": units(4) });
+    let done = staff.post(&as_of_now(staff.node, DISPENSE), request).await;
+    [done["warnings"].to_string().contains("unusable-stock"), done["counted"].is_object()]
+}
+
+async fn hold(staff: Staff<'_>, reason: &str, line: Value) {
+    staff.post("/v1/stock/holds", json!({ "reason": reason, "lines": [line] })).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_hold_that_may_cover_the_dose_blocks_a_late_entry() {
+    let part = |packs: u32| json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs });
+    let of_box = |serial| json!({ "code": pack_code(&gtin(1), "A1", serial) });
+    for (reason, line, is_blocked) in [
+        ("damaged", part(1), false),
+        ("damaged", of_box("S2"), false),
+        ("damaged", of_box("S1"), true),
+        ("temperature", part(1), true),
+        ("damaged", part(5), true),
+    ] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        staff.buy(&gtin(1), 5, "10").await;
+        hold(staff, reason, line.clone()).await;
+        staff.buy(&gtin(1), 3, "10").await;
+        assert_eq!(enter_late(staff, "S1").await, [is_blocked; 2], "{reason} {line}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_of_another_patient_blocks_a_late_entry_only_if_nothing_else_is_left() {
+    for (packs, is_blocked) in [(3, false), (1, true)] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        staff.buy(&gtin(1), packs, "10").await;
+        let request =
+            json!({ "patient": staff.patient().await, "code": batch_code(&gtin(1), "A1"), "quantity": units(8) });
+        let given = staff.post(DISPENSE, request).await;
+        staff.post("/v1/dispensings/return", json!({ "dispensing": given["id"], "quantity": units(5) })).await;
+        assert_eq!(enter_late(staff, "S1").await, [is_blocked; 2], "{packs}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_stayed_counted_leaves_with_what_is_left_in_it() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    staff.buy(&gtin(1), 9, "10").await;
+    hold(staff, "temperature", json!({ "code": batch_code(&gtin(1), "A1"), "quantity": 1 })).await;
+    let scanned = |serial| json!([{ "code": pack_code(&gtin(1), "A1", serial), "quantity": 1 }]);
+    for (serial, route, field, value) in
+        [("S1", "move", "to", "ICU"), ("S2", "write-off", "reason", "Wet"), ("S3", "return", "supplier", "North")]
+    {
+        assert_eq!(enter_late(staff, serial).await, [true; 2]);
+        let booked = staff.post(&format!("/v1/stock/{route}"), json!({ field: value, "lines": scanned(serial) })).await;
+        assert_eq!(booked["entries"][0]["units"]["change"], -6, "{route}");
+    }
+    enter_late(staff, "S4").await;
+    staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": pack_code(&gtin(1), "A1", "S4") })).await;
+    staff.refusal("/v1/stock/move", json!({ "to": "ICU", "lines": scanned("S4") })).await;
+    assert_eq!(staff.balanced_units(&gtin(1)).await, 56);
+}
