@@ -156,8 +156,7 @@ pub(super) fn book_past(
         Correction { original, change: -signed(units - lacking), is_amendment: true },
         |writer| {
             book_shortfall(writer, (batch, site), id, lacking)?;
-            writer.displace_holds(batch, site, writer.stock(batch, site)?.units.saturating_sub(units))?;
-            entry = writer.append(EntryKind::Dispense, batch, site, -signed(units), details)?;
+            entry = writer.append_past(EntryKind::Dispense, (batch, site), -signed(units), details)?;
             Ok(())
         },
     )?;

@@ -37,10 +37,11 @@ impl JournalWriter<'_> {
         let mut number = 0;
         let added = self.correct((batch, site), correction, |journal| {
             // A move must name its hold, which goes with it.
-            if kind != EntryKind::Move {
-                journal.displace_holds(batch, site, journal.stock(batch, site)?.units.saturating_add_signed(change))?;
-            }
-            number = journal.append(kind, batch, site, change, details)?;
+            number = if kind == EntryKind::Move {
+                journal.append(kind, batch, site, change, details)?
+            } else {
+                journal.append_past(kind, (batch, site), change, details)?
+            };
             for (units, details) in shortfalls {
                 journal.append(EntryKind::Adjustment, batch, site, -units, details)?;
             }

@@ -158,12 +158,37 @@ impl JournalWriter<'_> {
         change: i64,
         details: EntryDetails,
     ) -> Result<u64, Problem> {
+        let needs_free = matches!(kind, EntryKind::Move | EntryKind::Dispense | EntryKind::Receipt);
+        self.append_entry(kind, (batch, site), change, details, needs_free)
+    }
+
+    /// Like [`Self::append`], for something that has happened already, so that no hold can refuse it.
+    pub(super) fn append_past(
+        &mut self,
+        kind: EntryKind,
+        (batch, site): (&Batch, SiteId),
+        change: i64,
+        details: EntryDetails,
+    ) -> Result<u64, Problem> {
+        self.displace_holds(batch, site, self.stock(batch, site)?.units.saturating_add_signed(change))?;
+        // Holds that may overlap can still add up to more than is left.
+        self.append_entry(kind, (batch, site), change, details, false)
+    }
+
+    fn append_entry(
+        &mut self,
+        kind: EntryKind,
+        (batch, site): (&Batch, SiteId),
+        change: i64,
+        details: EntryDetails,
+        needs_free: bool,
+    ) -> Result<u64, Problem> {
         let before = self.stock(batch, site)?;
         let units =
             before.units.checked_add_signed(change).ok_or_else(|| shortage(batch, before, change.unsigned_abs()))?;
         let after = LineStock { units, ..before };
         if units < before.held {
-            if matches!(kind, EntryKind::Move | EntryKind::Dispense | EntryKind::Receipt) {
+            if needs_free {
                 return Err(Problem::new(Code::NodeStockHeld));
             }
             self.limit_holds(batch, site, units)?;
