@@ -1,6 +1,12 @@
 //! Late entries for a counted batch of which a part is on hold.
 
-use super::{HOSPITAL, Staff, batch_code, gtin, late::as_of_now, pack_code, prescriptions::DISPENSE, region, units};
+use super::{
+    HOSPITAL, Staff, batch_code, gtin,
+    late::as_of_now,
+    pack_code,
+    prescriptions::{DISPENSE, with},
+    region, units,
+};
 use serde_json::{Value, json};
 
 /// Enters four tablets from the box `serial` late. Returns whether that raised an alert, and whether the box stays counted.
@@ -68,4 +74,64 @@ async fn a_box_that_stayed_counted_leaves_with_what_is_left_in_it() {
     staff.post(DISPENSE, json!({ "patient": staff.patient().await, "code": pack_code(&gtin(1), "A1", "S4") })).await;
     staff.refusal("/v1/stock/move", json!({ "to": "ICU", "lines": scanned("S4") })).await;
     assert_eq!(staff.balanced_units(&gtin(1)).await, 56);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_combination_of_holds_keeps_a_late_patient_off_the_recall_list() {
+    for held in [&[3][..], &[2, 1], &[1, 1, 1], &[2, 2], &[3, 1]] {
+        for (code, count) in
+            [(batch_code(&gtin(1), "A1"), 3), (batch_code(&gtin(1), "A1"), 25), (pack_code(&gtin(1), "A1", "S1"), 3)]
+        {
+            let node = region().await;
+            let staff = Staff::of(&node, HOSPITAL);
+            staff.buy(&gtin(1), 3, "10").await;
+            let path = as_of_now(&node, DISPENSE);
+            staff.notice(&gtin(1), "A1").await;
+            for packs in held {
+                hold(staff, "recall", json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs })).await;
+            }
+            let given = staff
+                .post(&path, json!({ "patient": staff.patient().await, "code": code, "quantity": units(count) }))
+                .await;
+            assert_eq!(staff.affected(&gtin(1), "A1").await, [1, 0], "{held:?} {code}");
+            assert_eq!(staff.balanced_units(&gtin(1)).await, 30 - count.cast_signed());
+            staff.post("/v1/dispensings/undo", json!({ "dispensing": given["id"] })).await;
+            assert_eq!(staff.progress(&gtin(1), "A1").await["collection"]["uncollected"], 0, "{held:?} {code}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_box_that_stayed_counted_is_found_where_it_was_last_scanned_and_leaves_once() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let site = staff.post("/v1/wards", json!({ "name": "ICU" })).await["wards"][0]["site"].clone();
+    staff.buy(&gtin(1), 9, "10").await;
+    let part = |packs: u32| json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs });
+    staff.post("/v1/stock/move", json!({ "to": "ICU", "lines": [part(4)] })).await;
+    hold(staff, "temperature", with(part(1), "location", "ICU")).await;
+    let [first, second] = ["S1", "S2"].map(|serial| pack_code(&gtin(1), "A1", serial));
+    for code in [&first, &second] {
+        let request =
+            json!({ "patient": staff.patient().await, "code": code, "quantity": units(3), "location": "ICU" });
+        staff.post(&as_of_now(&node, DISPENSE), request).await;
+    }
+    let book = async |route: &str, line: Value| {
+        let body =
+            if route == "move" { json!({ "lines": [line] }) } else { json!({ "reason": "Wet", "lines": [line] }) };
+        let entry = staff.post(&format!("/v1/stock/{route}"), body).await["entries"][0].take();
+        (entry["site"] == site, entry["units"]["change"].as_i64().unwrap())
+    };
+    let whole = json!({ "code": first, "quantity": 1 });
+    assert_eq!(book("write-off", json!({ "code": first, "loose_units": 2 })).await, (true, -2));
+    assert_eq!(book("move", whole.clone()).await, (true, -5));
+    assert_eq!(book("return", whole.clone()).await, (false, -5));
+    staff.refusal("/v1/stock/return", json!({ "location": "ICU", "lines": [whole] })).await;
+    staff.refusal("/v1/stock/holds", json!({ "reason": "recall", "lines": [{ "code": first }] })).await;
+    staff.refusal(DISPENSE, json!({ "patient": staff.patient().await, "code": first, "quantity": units(1) })).await;
+
+    hold(staff, "recall", json!({ "code": second })).await;
+    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+    assert_eq!([&holds[1]["site"], &holds[1]["quantity"]["value"]], [&site, &json!(7)]);
+    assert_eq!(book("return", json!({ "code": second, "quantity": 1 })).await, (true, -7));
 }

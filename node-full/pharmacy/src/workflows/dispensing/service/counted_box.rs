@@ -158,7 +158,11 @@ fn begin(
     {
         let amount =
             loose.filter(|_| stock.contents.size() > 1).map_or(Amount::packs(1), |loose| Amount { packs: 0, loose });
-        node.db().write(member, |tx| returned_boxes::note_dispensing(tx, &key, call.id))?;
+        node.db().write(member, |tx| {
+            returned_boxes::note_dispensing(tx, &key, call.id)?;
+            // A late entry says where the box was, which a move may have changed since.
+            if handout.late.is_some() && given > 0 { Ok(()) } else { returned_boxes::note_move(tx, &key, site) }
+        })?;
         return counted::book(handout, handout.demand(named, site, amount), Some(pack)).map(Some);
     }
     warnings.extend((stock.held > 0).then_some(Warning::PartOnHold));

@@ -3,7 +3,7 @@
 use super::{
     Booking,
     batch::{Amount, Batch},
-    checked_text, location, scan, suspect_boxes,
+    box_lines, checked_text, location, scan, suspect_boxes,
     writer::{self, JournalWriter},
 };
 use crate::domain::{
@@ -28,7 +28,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     hash::Digest,
-    identity::{Lot, MemberId, ProductCode},
+    identity::{Lot, MemberId, PackId, ProductCode},
 };
 use medproof_ledger::{index::LedgerIndex, local_changes::LocalChange, node::Node};
 use medproof_platform::{
@@ -183,6 +183,10 @@ fn place_line(
     let site = location(node, member, line.location.as_deref())?;
     let batch = name.find_counted(&journal.index, member, site)?.batch;
     scanned.iter().try_for_each(|(pack, _)| boxes::remember(journal.tx, member, pack, &batch.lot))?;
+    let rest =
+        |(pack, _): &(PackId, _)| box_lines::rest_of_box(&journal.index, &(member, pack.clone()), &batch, amount);
+    let (amount, found) = scanned.as_ref().map_or(Ok((amount, None)), rest)?;
+    let site = found.filter(|_| line.location.is_none()).unwrap_or(site);
     let stock = journal.stock(&batch, site)?;
     if is_whole {
         StoredHold { lot: Some(batch.lot.as_str().to_owned()), ..new_hold()? }.save(

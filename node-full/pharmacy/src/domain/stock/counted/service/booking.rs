@@ -351,7 +351,12 @@ fn remove(
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
         if let Some(pack) = line.scanned_box.as_ref().filter(|_| holds.iter().all(|(it, _)| it.returned_box.is_none()))
         {
-            returned_boxes::remove(journal.tx, &(journal.booking.member, pack.clone()), units.unsigned_abs())?;
+            returned_boxes::remove(
+                journal.tx,
+                &(journal.booking.member, pack.clone()),
+                units.unsigned_abs(),
+                line.amount.packs == 0,
+            )?;
         }
         let named = holds.iter().map(|(hold, _)| hold).find(|hold| Some(&hold.id) == line.hold.as_ref());
         returned_boxes::note_removal(journal.tx, (journal.booking.member, number), named, line.scanned_box.as_ref())?;

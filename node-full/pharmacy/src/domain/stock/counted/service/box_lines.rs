@@ -2,7 +2,6 @@
 
 use super::{
     batch::{Amount, Batch},
-    booking::BookedLine,
     returned_boxes, scan, surplus_boxes,
 };
 use crate::domain::{
@@ -14,11 +13,10 @@ use crate::domain::{
 use medproof_core::{
     hash::Digest,
     identity::{MemberId, PackId},
-    leaf::State,
 };
 use medproof_ledger::{index::LedgerIndex, items::ItemReference};
-use medproof_platform::api::{names, problem::Problem};
-use medproof_rules::{RefusedObjectKind, Rule, body::SiteId};
+use medproof_platform::api::{invalid, names, problem::Problem};
+use medproof_rules::body::SiteId;
 
 /// A box with counted units, and their location if that is known.
 type ReturnedBox = (PackId, Option<SiteId>);
@@ -70,22 +68,29 @@ pub(super) fn read(
     Ok(lines)
 }
 
-/// Lets one pack mean the rest of a scanned box that was dispensed from without going on the ledger. Refuses an empty one.
-pub(super) fn limit_to_rest(
+/// Lets a line of one pack mean the rest of a scanned box that was dispensed from without going on the ledger. Returns the
+/// line's amount, and the box's location if that is known. Refuses an empty box.
+pub(super) fn rest_of_box(
     index: &LedgerIndex<'_>,
-    member: MemberId,
-    line: BookedLine,
-) -> Result<BookedLine, Problem> {
-    let Some(pack) = line.scanned_box.clone().filter(|_| (line.amount.packs, line.amount.loose) == (1, 0)) else {
-        return Ok(line);
-    };
-    let contents = own::batch_contents(index.view(), index, &(member, line.product.clone(), line.lot.clone()))?;
-    let given = returned_boxes::used_up(index.view(), &(member, pack), contents, &Digest::ZERO)?;
-    match contents.size().saturating_sub(given) {
-        0 => Err(Problem::new(Rule::State(State::Dispensed, RefusedObjectKind::Pack))),
-        loose if given > 0 => Ok(BookedLine { amount: Amount { packs: 0, loose }, ..line }),
-        _ => Ok(line),
+    key: &(MemberId, PackId),
+    batch: &Batch,
+    amount: Amount,
+) -> Result<(Amount, Option<SiteId>), Problem> {
+    let contents = own::batch_contents(index.view(), index, &batch.key(key.0))?;
+    let gone = returned_boxes::used_up(index.view(), key, contents, &Digest::ZERO)?;
+    let is_one = (amount.packs, amount.loose) == (1, 0);
+    // With more packs, the code only names their batch.
+    if gone == 0 || (amount.packs > 0 && !is_one) {
+        return Ok((amount, None));
     }
+    let left = contents.size().saturating_sub(gone);
+    if left == 0 {
+        return Err(invalid::parameter("code").because("invalid.box-empty"));
+    }
+    Ok((
+        if is_one { Amount { packs: 0, loose: left } } else { amount },
+        surplus_boxes::known_site(index.view(), key, batch)?,
+    ))
 }
 
 /// Lists a box's held parts, and then its released one. With `named`, it lists only the units under that hold.

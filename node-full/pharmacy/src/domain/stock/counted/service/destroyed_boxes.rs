@@ -122,7 +122,7 @@ impl JournalWriter<'_> {
         if units > 0 {
             self.append_destroyed((&batch, site), pack, units)?;
         }
-        Ok(returned_boxes::remove(self.tx, &key, left)?)
+        Ok(returned_boxes::remove(self.tx, &key, left, false)?)
     }
 
     fn append_destroyed(

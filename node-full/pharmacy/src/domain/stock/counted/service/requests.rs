@@ -144,7 +144,16 @@ pub(crate) fn resolve_leaving(
             let site = named_site.or(found).unwrap_or(site);
             parts.push(BookedLine { scanned_box: Some(pack), site, ..book(&part)? });
         }
-        Ok(if parts.is_empty() { vec![box_lines::limit_to_rest(index, origin.member, book(line)?)?] } else { parts })
+        if parts.is_empty() {
+            let mut booked = book(line)?;
+            if let Some(pack) = booked.scanned_box.clone() {
+                let batch = Batch::find(index, &booked.product, &booked.lot)?;
+                let (amount, found) = box_lines::rest_of_box(index, &(origin.member, pack), &batch, booked.amount)?;
+                (booked.amount, booked.site) = (amount, named_site.or(found).unwrap_or(site));
+            }
+            parts.push(booked);
+        }
+        Ok(parts)
     })?;
     Ok(resolved.concat())
 }

@@ -36,10 +36,17 @@ pub(super) fn release(
     add(tx, &(member, pack), (product, lot), units.cast_signed())
 }
 
-/// Notes that a box's released units have been written off or sent away, so that its code names no others.
-pub(super) fn remove(tx: &Transaction<'_>, key: &(MemberId, PackId), units: u64) -> Result {
-    let Some((product, lot, released)) = RELEASED.get(tx, key)? else { return Ok(()) };
-    RELEASED.insert(tx, key, &(product, lot, released.saturating_sub(units)))
+/// Notes that units of a box have been written off or sent away, so that its code names no others. Released ones go first.
+/// The code of a box that is not on the ledger may only name the batch of whole packs, so only `is_loose` units are its own.
+pub(super) fn remove(tx: &Transaction<'_>, key: &(MemberId, PackId), mut units: u64, is_loose: bool) -> Result {
+    if let Some((product, lot, released)) = RELEASED.get(tx, key)? {
+        RELEASED.insert(tx, key, &(product, lot, released.saturating_sub(units)))?;
+        units = units.saturating_sub(released);
+    }
+    if is_loose && !dispensings(tx, key)?.is_empty() {
+        TAKEN.insert(tx, key, &(TAKEN.get(tx, key)?.unwrap_or(0) + units))?;
+    }
+    Ok(())
 }
 
 /// Notes the box whose units the entry `number` has removed: that of its `hold`, or else a released one that was `scanned`.
@@ -54,9 +61,10 @@ pub(super) fn note_removal(
     held.as_ref().or(scanned.filter(|_| is_released)).map_or(Ok(()), |pack| REMOVED.insert(tx, &(member, number), pack))
 }
 
-/// Notes the location to which a released box has been moved by its code.
-pub(super) fn note_move(tx: &Transaction<'_>, key: &(MemberId, PackId), site: SiteId) -> Result {
-    if RELEASED.contains(tx, key)? { MOVED.insert(tx, key, &site) } else { Ok(()) }
+/// Notes the location of a box that has been released, or dispensed from, when its code is scanned there.
+pub(crate) fn note_move(tx: &Transaction<'_>, key: &(MemberId, PackId), site: SiteId) -> Result {
+    let is_tracked = RELEASED.contains(tx, key)? || DISPENSINGS.under(tx, key).first()?.is_some();
+    if is_tracked { MOVED.insert(tx, key, &site) } else { Ok(()) }
 }
 
 /// Changes the number of counted units that are in a box.
@@ -102,7 +110,7 @@ pub(crate) fn dispensed(
     Ok(others.map(|given| u64::from(given.amount) * given.factor(contents)).sum())
 }
 
-/// Like [`dispensed`], without the units that have come back and been released.
+/// Like [`dispensed`], with the units that were removed, and without those that have come back and been released.
 pub(crate) fn used_up(
     rows: &impl Readable,
     key: &(MemberId, PackId),
@@ -110,7 +118,9 @@ pub(crate) fn used_up(
     request: &Digest,
 ) -> Result<u64> {
     let released = RELEASED.get(rows, key)?.map_or(0, |(.., units)| units);
-    Ok(dispensed(rows, key, contents, Some(request))?.saturating_sub(released))
+    let given = dispensed(rows, key, contents, Some(request))?;
+    let taken = if given > 0 { TAKEN.get(rows, key)?.unwrap_or(0) } else { 0 };
+    Ok((given + taken).saturating_sub(released))
 }
 
 /// Lists the counted dispensings under a box's code, without mistakes.
@@ -146,6 +156,8 @@ pub(crate) fn scanned_box(rows: &impl Readable, member: MemberId, dispensing: &D
 
 /// The counted batch of each box, and all units that have been released in it.
 pub(super) const RELEASED: Table<(MemberId, PackId), (ProductCode, Lot, u64)> = Table::new("returned-box");
+/// The units that were written off or sent away from an opened box that is not on the ledger.
+const TAKEN: Table<(MemberId, PackId), u64> = Table::new("counted-box-taken");
 pub(super) const MOVED: Table<(MemberId, PackId), SiteId> = Table::new("returned-box-site");
 /// The box whose units a write-off or a return has taken, by the entry's number. A reversal puts them back into it.
 pub(crate) const REMOVED: Table<(MemberId, u64), PackId> = Table::new("returned-box-removal");
