@@ -1,11 +1,13 @@
-//! Late entries for a counted batch of which a part is on hold.
+//! Late entries for a batch that is partly on hold, or has been collected and sent back.
 
 use super::{
     HOSPITAL, Staff, batch_code, gtin,
     late::as_of_now,
     pack_code,
     prescriptions::{DISPENSE, with},
-    region, units,
+    region,
+    removals::removal,
+    units,
 };
 use serde_json::{Value, json};
 
@@ -134,4 +136,37 @@ async fn a_box_that_stayed_counted_is_found_where_it_was_last_scanned_and_leaves
     let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
     assert_eq!([&holds[1]["site"], &holds[1]["quantity"]["value"]], [&site, &json!(7)]);
     assert_eq!(book("return", json!({ "code": second, "quantity": 1 })).await, (true, -7));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_paper_that_turns_up_after_the_stock_has_gone_puts_its_patient_on_the_list() {
+    for (packs_leave, counted_leaves) in [("return-outside?reason=1", "return"), ("destroy?reason=2", "write-off")] {
+        for is_recalled in [true, false] {
+            let node = region().await;
+            let staff = Staff::of(&node, HOSPITAL);
+            staff.buy(&gtin(1), 4, "10").await;
+            let [opened, sealed, never_scanned] = ["S1", "S2", "S3"].map(|serial| pack_code(&gtin(1), "A1", serial));
+            staff.post("/v1/goods-in", json!({ "lines": [{ "code": sealed }], "prices": [{ "price": "10" }] })).await;
+            let paper = async |code: &str, count| json!({ "patient": staff.patient().await, "code": code, "quantity": units(count) });
+            staff.post(DISPENSE, paper(&opened, 2).await).await;
+            let path = as_of_now(&node, DISPENSE);
+            if is_recalled {
+                staff.notice(&gtin(1), "A1").await;
+            }
+            staff.post(&format!("/v1/packs/{packs_leave}"), json!([opened, sealed])).await;
+            staff.post(&format!("/v1/stock/{counted_leaves}"), removal(&gtin(1), 3)).await;
+            assert_eq!(staff.refusal(&path, paper(&never_scanned, 3).await).await, "request.stock-short");
+            staff.refusal(DISPENSE, with(paper(&never_scanned, 3).await, "allow_shortfall", true)).await;
+            for (code, is_short) in [(&opened, false), (&sealed, false), (&never_scanned, true)] {
+                for _ in 0..2 {
+                    staff.post(&path, with(paper(code, 3).await, "allow_shortfall", is_short)).await;
+                }
+                // No box holds that many.
+                staff.refusal(&path, with(paper(code, 5).await, "allow_shortfall", is_short)).await;
+            }
+            assert_eq!((staff.affected(&gtin(1), "A1").await, staff.balanced_units(&gtin(1)).await), ([7, 0], 0));
+            let losses = if counted_leaves == "return" { -18 } else { 30 };
+            assert_eq!(staff.amounts().await, format!("0 50 20 {losses} 0 ?"));
+        }
+    }
 }

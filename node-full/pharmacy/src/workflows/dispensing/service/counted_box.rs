@@ -21,12 +21,13 @@ use crate::{
                 service::{
                     batch::{Amount, Batch, signed},
                     corrections::Moment,
-                    dispensing as journal, returned_boxes,
+                    dispensing::{self as journal, Demand},
+                    returned_boxes,
                     scan::{self, CountedBox, NamedBatch},
                     scanned_boxes::BOX_ENTRIES,
                     writer::{self, Booking, JournalWriter},
                 },
-                types::{EntryDetails, EntryKind},
+                types::{BatchName, EntryDetails, EntryKind},
             },
             inventory::service::book::Location,
         },
@@ -109,7 +110,8 @@ pub(super) async fn dispense(
     let key = (member, pack);
     if !Identification::PENDING.contains(&node.view(), &key)? {
         let found = block_in_place(|| {
-            handout.batch_name().find_box(&LedgerIndex::new(&node.view()), member, handout.location()?)
+            let find = if handout.late.is_some() { BatchName::find_past_box } else { BatchName::find_box };
+            find(handout.batch_name(), &LedgerIndex::new(&node.view()), member, handout.location()?)
         })?;
         let Some(found) = found else { return Ok(None) };
         let _guard = node.db().mutex("returned-box", &key.1).lock_owned().await;
@@ -163,7 +165,9 @@ fn begin(
             // A late entry says where the box was, which a move may have changed since.
             if handout.late.is_some() && given > 0 { Ok(()) } else { returned_boxes::note_move(tx, &key, site) }
         })?;
-        return counted::book(handout, handout.demand(named, site, amount), Some(pack)).map(Some);
+        let allows_shortfall = handout.late.is_some() && handout.request.allow_shortfall;
+        return counted::book(handout, Demand { allows_shortfall, ..handout.demand(named, site, amount) }, Some(pack))
+            .map(Some);
     }
     warnings.extend((stock.held > 0).then_some(Warning::PartOnHold));
     let intent = Intent {

@@ -58,8 +58,7 @@ fn book(handout: &Handout<'_>, pack: &PackId, late: &LateEntry) -> Result<Option
     let Some(booked) = book.pack(pack)? else { return Ok(None) };
     let undone = undone_off_ledger(book.rows(), pack)?;
     let written_off = book.unexplained_units(pack, late.time_ms)?;
-    let has_rest = matches!(booked.left_by, None | Some(Flow::WrittenOff))
-        || (undone > 0 && booked.left_by == Some(Flow::Returned));
+    let has_rest = matches!(booked.left_by, None | Some(Flow::WrittenOff | Flow::Returned));
     if !has_rest && undone == 0 && written_off.all == 0 {
         return Ok(None);
     }

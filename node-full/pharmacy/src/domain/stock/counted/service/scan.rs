@@ -38,6 +38,28 @@ impl BatchName<'_> {
         member: MemberId,
         site: SiteId,
     ) -> Result<Option<CountedBox>, Problem> {
+        self.find_box_among(index, (member, site), in_stock)
+    }
+
+    /// Like [`Self::find_box`], for a late entry. Its batch may have been used up or sent back since.
+    pub(crate) fn find_past_box(
+        self,
+        index: &LedgerIndex<'_>,
+        member: MemberId,
+        site: SiteId,
+    ) -> Result<Option<CountedBox>, Problem> {
+        match self.find_box(index, member, site)? {
+            None => self.find_box_among(index, (member, site), received),
+            found => Ok(found),
+        }
+    }
+
+    fn find_box_among(
+        self,
+        index: &LedgerIndex<'_>,
+        (member, site): (MemberId, SiteId),
+        list: BatchLister,
+    ) -> Result<Option<CountedBox>, Problem> {
         let Some((pack, reading)) = self.code.map(|code| unrecorded_pack(index, code)).transpose()?.flatten() else {
             return Ok(None);
         };
@@ -49,7 +71,7 @@ impl BatchName<'_> {
             (Some(stated), Some(known)) if !stated.is_same(&known) => return Err(boxes::other_batch(&known, &stated)),
             (stated, known) => stated.or(known),
         };
-        let mut batches = batches_of_box(index, member, &pack, lot.as_ref())?;
+        let mut batches = box_batches_among(index, member, (&pack, lot.as_ref()), list)?;
         if lot.is_none() && !batches.is_empty() {
             let lots: Vec<_> = batches.iter().map(|batch| batch.lot.as_str()).collect();
             return Err(Problem::new(Code::RequestBatchNeeded).with("expected", lots.join(", ")).extra("lots", lots));
@@ -176,6 +198,27 @@ pub(crate) fn in_stock(
     Ok(batches)
 }
 
+/// Like [`in_stock`], with the batches of which nothing is left.
+fn received(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    lot: Option<&Lot>,
+) -> Result<Vec<Batch>, Problem> {
+    let mut batches = Vec::new();
+    for product in links::products(index, member, product)? {
+        for number in super::journal::received_lots(index.view(), member, &product)? {
+            if lot.is_none_or(|lot| lot.is_same(&number)) {
+                batches.push(Batch::find(index, &product, &number)?);
+            }
+        }
+    }
+    Ok(batches)
+}
+
+/// A function that lists a medicine's counted batches.
+type BatchLister = fn(&LedgerIndex<'_>, MemberId, &ProductCode, Option<&Lot>) -> Result<Vec<Batch>, Problem>;
+
 /// Reads the scan of a pack whose serial is not on the ledger. Returns `None` for any other scan.
 pub(crate) fn unrecorded_pack(
     index: &LedgerIndex<'_>,
@@ -195,13 +238,22 @@ pub(crate) fn batches_of_box(
     pack: &PackId,
     lot: Option<&Lot>,
 ) -> Result<Vec<Batch>, Problem> {
+    box_batches_among(index, member, (pack, lot), in_stock)
+}
+
+fn box_batches_among(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    (pack, lot): (&PackId, Option<&Lot>),
+    list: BatchLister,
+) -> Result<Vec<Batch>, Problem> {
     let product = links::canonical(index, &pack.product)?;
     let is_owned = index.product(&product)?.is_some() && own::product_recorder(index, &product)?.is_none();
     if index.canonical_pack(pack)?.is_some() {
         return Ok(Vec::new());
     }
     let mut batches = Vec::new();
-    for batch in in_stock(index, member, &product, lot)? {
+    for batch in list(index, member, &product, lot)? {
         let is_recorded = own::batch_recorder(index, &batch.product, &batch.lot)?.is_some();
         if is_recorded && (!is_owned || batch.product == product) {
             batches.push(batch);
