@@ -8,7 +8,7 @@ use crate::{
     tables::RecordTransaction,
 };
 use medproof_basics::{error::Result, keyring::to_hex, search::medicine_keys};
-use medproof_core::{coverage::LotKey, hash::sha256, header::UnixMillis, identity::MemberId};
+use medproof_core::{coverage::LotKey, coverage::is_same_lot, hash::sha256, header::UnixMillis, identity::MemberId};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The medicine that a record says a patient got.
@@ -138,13 +138,24 @@ impl PatientRecordStore {
         self.snapshot(|storage| storage.given_batch(member, record)).map(Some)
     }
 
-    /// Like [`Self::given_batch`], by the record's ID, and with the time at which it was first stored. This is for the
-    /// node's own checks, so it leaves no entry in the access log.
+    /// Like [`Self::given_batch`], by the record's ID, and with the time since which it has stated its batch. This is
+    /// for the node's own checks, so it leaves no entry in the access log.
     pub fn given_in(&self, member: MemberId, id: ResourceId) -> Result<Option<(GivenBatch, UnixMillis)>> {
         self.snapshot(|storage| {
             let Some(meta) = storage.metadata(id)?.filter(|meta| meta.member == member) else { return Ok(None) };
-            let record = storage.version(id, &meta, meta.version)?.0.resource;
-            record.is_dose().then(|| Ok((storage.given_batch(member, &record)?, meta.since))).transpose()
+            let StoredResource { resource: record, time: mut since, .. } = storage.version(id, &meta, meta.version)?.0;
+            if !record.is_dose() {
+                return Ok(None);
+            }
+            let lot = record.stated_batch().lot;
+            for version in (1..meta.version).rev() {
+                let earlier = storage.version(id, &meta, version)?.0;
+                if !is_same_lot(&earlier.resource.stated_batch().lot, &lot) {
+                    return Ok(Some((storage.given_batch(member, &record)?, since)));
+                }
+                since = earlier.time;
+            }
+            Ok(Some((storage.given_batch(member, &record)?, meta.since)))
         })
     }
 

@@ -6,7 +6,7 @@ use super::{batch_correction, counted, sync, witnessed};
 use crate::{
     domain::{
         medicines::service::{changes, links, own},
-        restrictions::{mixed, notices, spoiled, usability::Usability},
+        restrictions::{boxes, mixed, notices, spoiled, usability::Usability},
         stock::counted::{
             service::{
                 Booking,
@@ -71,6 +71,9 @@ pub fn correct(
         }
         witnessed::require_countersigner(node, member, (id, ""), true)?;
         changes::note(journal.tx, member, &right.product)?;
+        if let Some(pack) = returned_boxes::scanned_box(journal.tx, member, id)? {
+            boxes::remember(journal.tx, member, &pack, &right.lot)?;
+        }
         reversal::rebook(node, journal, dispensing, &right, &reason)
     })?;
     let dispensing = Dispensing::read(&node.view(), member, id)?;
