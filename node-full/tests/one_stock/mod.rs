@@ -37,6 +37,7 @@ mod prescriptions;
 mod private_documents;
 mod public_recalls;
 mod recall_boxes;
+mod recall_collection;
 mod recall_ending;
 mod receipts;
 mod removals;

@@ -99,5 +99,6 @@ fn booked_line(planned: &PlannedLine) -> Option<BookedLine> {
         hold: None,
         scanned_box: None,
         item: None,
+        is_recalled: false,
     })
 }

@@ -55,11 +55,30 @@ pub struct BookedLine {
     pub(crate) scanned_box: Option<PackId>,
     /// The index of the request's line, if that may have been split into several.
     pub(crate) item: Option<usize>,
+    /// Whether the batch is recalled, so that the units which staff have collected leave first.
+    pub(crate) is_recalled: bool,
+}
+
+impl BookedLine {
+    /// Returns true if it removes a quantity of a recalled batch, without saying which units.
+    pub(super) const fn takes_collected(&self) -> bool {
+        self.is_recalled && self.hold.is_none() && self.scanned_box.is_none()
+    }
 }
 
 impl From<StockLine> for BookedLine {
     fn from(StockLine { product, lot, site, quantity, expiry }: StockLine) -> Self {
-        Self { product, lot, site, amount: Amount::packs(quantity), expiry, hold: None, scanned_box: None, item: None }
+        Self {
+            product,
+            lot,
+            site,
+            amount: Amount::packs(quantity),
+            expiry,
+            hold: None,
+            scanned_box: None,
+            item: None,
+            is_recalled: false,
+        }
     }
 }
 
@@ -347,7 +366,10 @@ fn remove(
         };
         let is_all_faulty = late.is_none() && faulty(&journal.holds_at(batch, line.site)?) >= stock.units;
         let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
-        let holds = holds.transpose()?.unwrap_or_default();
+        let holds = match holds.transpose()? {
+            None if line.takes_collected() => journal.take_collected(batch, line.site, units.unsigned_abs())?,
+            holds => holds.unwrap_or_default(),
+        };
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
         if let Some(pack) = line.scanned_box.as_ref().filter(|_| holds.iter().all(|(it, _)| it.returned_box.is_none()))
         {

@@ -72,6 +72,23 @@ impl JournalWriter<'_> {
         Ok(leaving)
     }
 
+    /// Takes up to `units` out of what staff have collected for a recall. Otherwise those holds would pass to the units that
+    /// are still on the shelf, and count them as collected.
+    pub(super) fn take_collected(&self, batch: &Batch, site: SiteId, mut units: u64) -> Result<HeldUnits, Problem> {
+        let mut leaving = Vec::new();
+        let is_collected = |(hold, _): &(StoredHold, u64)| hold.reason == HoldReason::Recall;
+        while units > 0
+            && let Some((hold, held)) = self.holds_at(batch, site)?.into_iter().find(is_collected)
+        {
+            let taken = held.min(units);
+            // Other holds on the same units stay, because nobody has said that their goods are leaving.
+            self.set_held(batch, site, hold.clone(), held - taken)?;
+            leaving.push((hold, taken));
+            units -= taken;
+        }
+        Ok(leaving)
+    }
+
     /// Ends all holds at a location, and returns them for [`Self::carry_holds`].
     pub(super) fn take_holds(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
         let holds = self.holds_at(batch, site)?;

@@ -9,7 +9,10 @@ use super::{
 };
 use crate::domain::{
     controlled,
-    restrictions::stock_holds,
+    restrictions::{
+        stock_holds,
+        usability::{Restriction, Usability},
+    },
     stock::counted::types::{
         EntryKind, JournalEntry, RequestLine, StockDeliveryRequest, StockMoveRequest, StockWriteOffRequest,
     },
@@ -101,7 +104,8 @@ pub fn hold_warning(node: &Node, origin: Booking<'_>, place: Option<&str>, lines
         Ok(stock.held > 0 && stock.free() > 0 && stock.taken(line.amount)?.unsigned_abs() < stock.units)
     };
     let lines = resolve_leaving(node, origin, place, lines).ok()?;
-    let mut unnamed = lines.iter().filter(|line| line.hold.is_none() && line.scanned_box.is_none());
+    let mut unnamed =
+        lines.iter().filter(|line| line.hold.is_none() && line.scanned_box.is_none() && !line.is_recalled);
     unnamed.any(|line| leaves_held(line).unwrap_or(false)).then_some(Warning::PartOnHold)
 }
 
@@ -151,7 +155,9 @@ pub(crate) fn resolve_leaving(
                 let (amount, found) = box_lines::rest_of_box(index, &(origin.member, pack), &batch, booked.amount)?;
                 (booked.amount, booked.site) = (amount, named_site.or(found).unwrap_or(site));
             }
-            parts.push(booked);
+            let restrictions =
+                Usability::new(node, *index, origin.member).restrictions(&booked.product, &booked.lot)?;
+            parts.push(BookedLine { is_recalled: restrictions.iter().any(Restriction::is_recall), ..booked });
         }
         Ok(parts)
     })?;
@@ -197,7 +203,17 @@ fn resolve_line(
     let on_box = scanned_box.as_ref().map(|pack| stock_holds::on_box(index, member, pack)).transpose()?.flatten();
     let hold = line.hold.clone().or(on_box.map(|hold| hold.id));
     let Batch { product, lot, .. } = named.batch;
-    Ok(BookedLine { product, lot, site, amount, expiry: named.printed_expiry, hold, scanned_box, item: None })
+    Ok(BookedLine {
+        product,
+        lot,
+        site,
+        amount,
+        expiry: named.printed_expiry,
+        hold,
+        scanned_box,
+        item: None,
+        is_recalled: false,
+    })
 }
 
 const MAX_LINES: usize = 1_000;
