@@ -60,6 +60,10 @@ export const DOUBTS = [
   "repeated-order",
 ] as const;
 
+/** The requests whose pages leave those warnings to the frame. */
+const DOUBTED_PATHS =
+  /^\/v1\/(packs\/|purchase-orders|dispensings\/(return|undo)|stock\/(move|ship|return|write-off|customer-return|holds))/;
+
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
 const pendingKeys = new Map<string, string>();
 
@@ -78,7 +82,7 @@ async function send(request: Request, onPart?: PartListener): Promise<Response> 
     if (change) pendingKeys.delete(change);
     if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     if (isNotBackedUp(response)) apiEvents.dispatchEvent(new Event("not-backed-up"));
-    if (/^\/v1\/(packs\/|purchase-orders|dispensings\/(return|undo)|stock\/(move|ship|return|write-off|customer-return|holds))/.test(pathname)) {
+    if (DOUBTED_PATHS.test(pathname)) {
       for (const doubt of DOUBTS) if (hasWarning(response, doubt)) apiEvents.dispatchEvent(new Event(doubt));
     }
     return response;
