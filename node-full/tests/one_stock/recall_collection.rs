@@ -58,3 +58,14 @@ async fn a_box_that_is_corrected_into_a_recalled_batch_needs_a_new_call_and_show
     assert_eq!(list().await["totals"]["reached"], 0);
     assert_eq!(staff.verdict(&code, "dispenser").await["overall"], "do-not-use");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removing_recalled_stock_warns_if_another_hold_stays() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    let lines = json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": 5 }]);
+    staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": lines })).await;
+    staff.notice(&gtin(1), "A1").await;
+    assert_eq!(warnings(&staff.send("/v1/stock/return", &removal(&gtin(1), 5)).await), "part-on-hold");
+}

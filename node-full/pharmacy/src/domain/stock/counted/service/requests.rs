@@ -11,6 +11,7 @@ use crate::domain::{
     controlled,
     restrictions::{
         stock_holds,
+        types::HoldReason,
         usability::{Restriction, Usability},
     },
     stock::counted::types::{
@@ -100,12 +101,14 @@ pub fn hold_warning(node: &Node, origin: Booking<'_>, place: Option<&str>, lines
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let leaves_held = |line: &BookedLine| -> Result<bool, Problem> {
-        let stock = Batch::find(&index, &line.product, &line.lot)?.stock(&view, &index, origin.member, line.site)?;
-        Ok(stock.held > 0 && stock.free() > 0 && stock.taken(line.amount)?.unsigned_abs() < stock.units)
+        let batch = Batch::find(&index, &line.product, &line.lot)?;
+        let stock = batch.stock(&view, &index, origin.member, line.site)?;
+        let holds = stock_holds::at_site(&view, &batch.key(origin.member), line.site, stock.contents.size())?;
+        let stays = holds.iter().any(|(hold, _)| !line.is_recalled || hold.reason != HoldReason::Recall);
+        Ok(stays && stock.free() > 0 && stock.taken(line.amount)?.unsigned_abs() < stock.units)
     };
     let lines = resolve_leaving(node, origin, place, lines).ok()?;
-    let mut unnamed =
-        lines.iter().filter(|line| line.hold.is_none() && line.scanned_box.is_none() && !line.is_recalled);
+    let mut unnamed = lines.iter().filter(|line| line.hold.is_none() && line.scanned_box.is_none());
     unnamed.any(|line| leaves_held(line).unwrap_or(false)).then_some(Warning::PartOnHold)
 }
 
