@@ -4,11 +4,11 @@ use super::{
     HOSPITAL, Staff, batch_code, gtin, late::as_of_now, pack_code, prescriptions::DISPENSE, region, removals::removal,
     units, warnings,
 };
-use serde_json::json;
+use crate::test_node::TestNode;
+use serde_json::{Value, json};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn removing_collected_stock_leaves_the_rest_uncollected() {
-    let part = |packs: u32| json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs });
     let boxes = ["S1", "S2", "S3", "S4"].map(|serial| json!({ "code": pack_code(&gtin(1), "A1", serial) }));
     for route in ["/v1/stock/return", "/v1/stock/write-off"] {
         for lines in [json!([part(4)]), json!([part(1), part(3)]), json!(boxes)] {
@@ -60,12 +60,102 @@ async fn a_box_that_is_corrected_into_a_recalled_batch_needs_a_new_call_and_show
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn removing_recalled_stock_warns_if_another_hold_stays() {
-    let node = region().await;
-    let staff = Staff::of(&node, HOSPITAL);
-    staff.buy(&gtin(1), 10, "10").await;
-    let lines = json!([{ "code": batch_code(&gtin(1), "A1"), "quantity": 5 }]);
-    staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": lines })).await;
-    staff.notice(&gtin(1), "A1").await;
-    assert_eq!(warnings(&staff.send("/v1/stock/return", &removal(&gtin(1), 5)).await), "part-on-hold");
+async fn a_hold_whose_goods_may_have_left_blocks_but_does_not_count_as_collected() {
+    let boxes = |serials: &[&str]| serials.iter().map(|it| scanned(it)).collect::<Value>();
+    for (route, warning) in [("/v1/stock/return", "part-on-hold"), ("/v1/stock/write-off", "part-on-hold"), (MOVE, "")]
+    {
+        // The damaged packs, the packs that are collected, those that leave, and what is then set aside on the ward.
+        for (damaged, collected, leaving, set_aside) in [
+            (json!([part(5)]), 0, json!([part(5)]), 0),
+            (json!([part(5)]), 0, json!([part(2)]), 3),
+            (json!([part(5)]), 2, json!([part(3)]), 4),
+            (json!([part(2), part(3)]), 0, json!([part(4)]), 1),
+            (json!([part(5)]), 0, boxes(&["S1", "S2"]), 3),
+            (boxes(&["S1", "S2", "S3", "S4", "S5"]), 0, json!([part(2)]), 3),
+            (boxes(&["S1", "S2", "S3", "S4", "S5"]), 0, boxes(&["S6"]), 5),
+        ] {
+            let node = region().await;
+            let staff = ward_with_ten_packs(&node).await;
+            hold_on_ward(staff, "damaged", &damaged).await;
+            staff.notice(&gtin(1), "A1").await;
+            if collected > 0 {
+                hold_on_ward(staff, "recall", &json!([part(collected)])).await;
+            }
+            let left = staff.send(route, &from_ward(route, &leaving)).await;
+            let case = format!("{route} {damaged} {leaving}");
+            assert_eq!(left.status, 201, "{case}");
+            assert!(leaving[0]["lot"].is_string() || warnings(&left) == warning, "{case}");
+            let [on_hand, held, aside] = packs_on_ward(staff).await;
+            assert_eq!([held, aside], [5, set_aside], "{case}");
+
+            let before = uncollected(staff).await;
+            hold_on_ward(staff, "recall", &json!([part(on_hand - aside)])).await;
+            let in_store = if route == MOVE { 10 - on_hand - collected } else { 0 };
+            assert_eq!([before, uncollected(staff).await], [on_hand - aside + in_store, in_store], "{case}");
+        }
+    }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn collected_stock_leaves_first_by_scan_and_by_move() {
+    for route in ["/v1/stock/return", MOVE] {
+        for leaving in [json!([part(2)]), json!([scanned("S1"), scanned("S2")])] {
+            let node = region().await;
+            let staff = ward_with_ten_packs(&node).await;
+            staff.notice(&gtin(1), "A1").await;
+            hold_on_ward(staff, "recall", &json!([part(4)])).await;
+            staff.post(route, from_ward(route, &leaving)).await;
+            assert_eq!((packs_on_ward(staff).await, uncollected(staff).await), ([8, 2, 2], 6), "{route} {leaving}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refused_move_to_the_store_says_how_to_name_the_hold() {
+    let node = region().await;
+    let staff = ward_with_ten_packs(&node).await;
+    hold_on_ward(staff, "damaged", &json!([part(5)])).await;
+    let refused = staff.send(MOVE, &from_ward(MOVE, &json!([part(6)]))).await;
+    assert!(refused.text().contains("--hold"), "{}", refused.text());
+}
+
+fn part(packs: u64) -> Value {
+    json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs })
+}
+
+fn scanned(serial: &str) -> Value {
+    json!({ "code": pack_code(&gtin(1), "A1", serial), "lot": "A1", "quantity": 1 })
+}
+
+async fn ward_with_ten_packs(node: &TestNode) -> Staff<'_> {
+    let staff = Staff::of(node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    staff.post(MOVE, json!({ "to": "ICU", "lines": [part(10)] })).await;
+    staff
+}
+
+async fn hold_on_ward(staff: Staff<'_>, reason: &str, lines: &Value) {
+    let mut lines = lines.as_array().unwrap().clone();
+    lines.iter_mut().for_each(|line| line["location"] = "ICU".into());
+    staff.post("/v1/stock/holds", json!({ "reason": reason, "lines": lines })).await;
+}
+
+fn from_ward(route: &str, lines: &Value) -> Value {
+    if route == MOVE {
+        return json!({ "from": "ICU", "lines": lines });
+    }
+    json!({ "location": "ICU", "reason": "Recall", "lines": lines })
+}
+
+/// Returns the packs on hand, on hold and set aside.
+async fn packs_on_ward(staff: Staff<'_>) -> [u64; 3] {
+    let balance = staff.get("/v1/stock/counted?location=ICU").await["balances"][0].take();
+    ["on_hand", "held", "set_aside"].map(|name| balance[name]["value"].as_u64().unwrap() / 10)
+}
+
+async fn uncollected(staff: Staff<'_>) -> u64 {
+    staff.progress(&gtin(1), "A1").await["collection"]["uncollected"].as_u64().unwrap()
+}
+
+const MOVE: &str = "/v1/stock/move";

@@ -5658,6 +5658,17 @@ export interface components {
              */
             quantity: number;
             /**
+             * @description The held part that is known to be off the shelf. A recall counts it as collected.
+             * @default {
+             *       "per_pack": null,
+             *       "text_en": "",
+             *       "text_zh": "",
+             *       "unit": "pack",
+             *       "value": 0
+             *     }
+             */
+            set_aside: components["schemas"]["Quantity"];
+            /**
              * Format: uint64
              * @description The location's site number.
              */

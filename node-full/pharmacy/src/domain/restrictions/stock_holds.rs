@@ -30,6 +30,9 @@ pub struct StoredHold {
     pub(crate) lot: Option<String>,
     /// The held part, or `None` for everything that the member has or receives.
     pub(crate) part: Option<HeldPart>,
+    /// The most that is still set aside, if held units may have left without naming the hold.
+    #[serde(default)]
+    pub(crate) confirmed: Option<HeldPart>,
     /// The product code and the serial of the counted box that was scanned for it.
     #[serde(default)]
     pub(crate) pack: Option<(String, String)>,
@@ -85,6 +88,7 @@ impl StoredHold {
             id,
             lot: None,
             part: None,
+            confirmed: None,
             pack: None,
             returned_box: None,
             includes: Vec::new(),
@@ -100,6 +104,11 @@ impl StoredHold {
     pub(crate) fn held_box(&self) -> Option<PackId> {
         let (product, serial) = self.returned_box.as_ref().or(self.pack.as_ref())?;
         Some(PackId { product: parse_product(product)?, serial: Serial::new(serial).ok()? })
+    }
+
+    /// Returns true if its units go first when a recalled batch leaves without naming a hold.
+    pub(crate) fn leaves_first(&self) -> bool {
+        self.reason == HoldReason::Recall
     }
 
     /// Adds or replaces the hold.
@@ -175,8 +184,23 @@ pub(crate) fn at_site(
 
 /// Sums the units of holds at one location. A hold that another includes adds nothing.
 pub(crate) fn total(holds: &[(StoredHold, u64)]) -> u64 {
+    outermost(holds).map(|(_, units)| units).sum()
+}
+
+/// Lists the holds that no other includes.
+pub(crate) fn outermost(holds: &[(StoredHold, u64)]) -> impl Iterator<Item = &(StoredHold, u64)> {
     let included: HashSet<_> = holds.iter().flat_map(|(hold, _)| &hold.includes).collect();
-    holds.iter().filter(|(hold, _)| !included.contains(&hold.id)).map(|(_, units)| units).sum()
+    holds.iter().filter(move |(hold, _)| !included.contains(&hold.id))
+}
+
+/// Reduces holds to the units that staff are known to have taken off the shelf.
+pub(crate) fn set_aside(mut holds: Vec<(StoredHold, u64)>, pack_size: u64) -> Vec<(StoredHold, u64)> {
+    // The node places these by itself, so nobody has touched the shelf.
+    holds.retain(|(hold, _)| !matches!(hold.reason, HoldReason::Temperature | HoldReason::Contract));
+    for (hold, units) in &mut holds {
+        *units = hold.confirmed.map_or(*units, |part| part.units(pack_size).min(*units));
+    }
+    holds
 }
 
 /// Returns the name under which a hold remembers a counted box.

@@ -27,7 +27,7 @@ export type HeldUnits = "separate" | "included" | "excluded";
 
 /** Queries the sources. */
 export function useSources(heldUnits: HeldUnits): UseQueryResult<Source[]> {
-  const hasHolds = useUser().may("get /v1/stock/quarantine") && heldUnits !== "included";
+  const hasHolds = useUser().may("get /v1/stock/quarantine") && heldUnits === "separate";
   const load = async (): Promise<Source[]> => {
     const [{ balances }, quarantine] = await Promise.all([
       queryClient.fetchQuery(countedStockQuery),
@@ -42,18 +42,10 @@ function split(balance: Schema<"CountedBalance">, holds: Schema<"StockHold">[], 
   const { product, lot, site, on_hand: contents } = balance;
   const shared = { product, lot, site, contents, names: `${balance.name_en} ${balance.name_zh}` };
   const own = holds.filter((hold) => hold.product === product && hold.lot === lot && hold.site === site);
-  const setAside = own.filter(({ reason }) => !AUTOMATIC_REASONS.includes(reason));
-  const held =
-    heldUnits === "excluded" && setAside.length < own.length
-      ? setAside.reduce((units, { quantity }) => units + (quantity?.value ?? 0), 0)
-      : balance.held.value;
+  const held = { separate: balance.held.value, included: 0, excluded: balance.set_aside.value }[heldUnits];
   return [
-    {
-      ...shared,
-      key: [product, lot, site].join(" "),
-      available: contents.value - (heldUnits === "included" ? 0 : held),
-    },
-    ...(heldUnits === "separate" ? own : []).map((hold) => ({
+    { ...shared, key: [product, lot, site].join(" "), available: contents.value - held },
+    ...own.map((hold) => ({
       ...shared,
       key: hold.id,
       available: hold.quantity?.value ?? 0,
@@ -72,6 +64,3 @@ export function usePlaceNames(): (source: Source) => string {
     return hold?.serial ? `${place} · ${printable(hold.serial)}` : place;
   };
 }
-
-/** The holds that the node places by itself. Their units are still on the shelf. */
-const AUTOMATIC_REASONS = ["temperature", "contract"];

@@ -321,6 +321,9 @@ pub struct CountedBalance {
     /// The part of it that is on hold.
     #[serde(default)]
     pub held: Quantity,
+    /// The held part that is known to be off the shelf. A recall counts it as collected.
+    #[serde(default)]
+    pub set_aside: Quantity,
 }
 
 /// The stock without serials of the caller's member.

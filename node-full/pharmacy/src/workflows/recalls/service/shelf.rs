@@ -1,15 +1,12 @@
 //! Reads the counted stock of a batch that is still to be collected.
 
-use crate::domain::{
-    restrictions::{stock_holds, types::HoldReason},
-    stock::counted::service::batch::Batch,
-};
+use crate::domain::{restrictions::stock_holds, stock::counted::service::batch::Batch};
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::problem::Problem;
 use std::collections::BTreeSet;
 
-/// The part of a batch that staff have not put on hold.
+/// The part of a batch that staff have not set aside.
 #[derive(Default)]
 pub(super) struct Shelf {
     pub(super) packs: u64,
@@ -25,13 +22,12 @@ impl Shelf {
         for site in batch.sites(index.view(), member)? {
             let stock = batch.stock(index.view(), index, member, site)?;
             shelf.size = stock.contents.size();
-            let mut holds = stock_holds::at_site(index.view(), &batch.key(member), site, shelf.size)?;
-            // The node places these by itself, so nobody has touched the shelf.
-            holds.retain(|(hold, _)| !matches!(hold.reason, HoldReason::Temperature | HoldReason::Contract));
-            let units = stock.units.saturating_sub(stock_holds::total(&holds));
+            let units = stock.units - stock.set_aside;
             shelf.units += units;
             shelf.packs += units.div_ceil(shelf.size);
-            shelf.held_boxes.extend(holds.iter().filter_map(|(hold, _)| hold.held_box()));
+            let holds = stock_holds::at_site(index.view(), &batch.key(member), site, shelf.size)?;
+            let set_aside = stock_holds::set_aside(holds, shelf.size).into_iter().filter(|(_, units)| *units > 0);
+            shelf.held_boxes.extend(set_aside.filter_map(|(hold, _)| hold.held_box()));
         }
         Ok(shelf)
     }

@@ -39,6 +39,8 @@ pub(crate) struct LineStock {
     pub(crate) units: u64,
     /// The base units among them that a hold on a quantity covers.
     pub(crate) held: u64,
+    /// The held units that are known to be off the shelf. A recall counts them as collected.
+    pub(crate) set_aside: u64,
 }
 
 /// A number of packs and of further base units.
@@ -118,8 +120,10 @@ impl Batch {
         let key = (member, self.product.clone(), self.lot.clone(), site);
         let packs = BALANCES.get(rows, &key)?.unwrap_or(0);
         let units = packs.saturating_mul(contents.size()).saturating_sub(OPENED.get(rows, &key)?.unwrap_or(0));
-        let held = stock_holds::total(&stock_holds::at_site(rows, &self.key(member), site, contents.size())?);
-        Ok(LineStock { contents, units, held: held.min(units) })
+        let holds = stock_holds::at_site(rows, &self.key(member), site, contents.size())?;
+        let held = stock_holds::total(&holds).min(units);
+        let set_aside = stock_holds::total(&stock_holds::set_aside(holds, contents.size())).min(held);
+        Ok(LineStock { contents, units, held, set_aside })
     }
 
     /// Lists the locations that have counted stock of the batch.

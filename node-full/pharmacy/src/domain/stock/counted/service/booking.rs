@@ -59,13 +59,6 @@ pub struct BookedLine {
     pub(crate) is_recalled: bool,
 }
 
-impl BookedLine {
-    /// Returns true if it removes a quantity of a recalled batch, without saying which units.
-    pub(super) const fn takes_collected(&self) -> bool {
-        self.is_recalled && self.hold.is_none() && self.scanned_box.is_none()
-    }
-}
-
 impl From<StockLine> for BookedLine {
     fn from(StockLine { product, lot, site, quantity, expiry }: StockLine) -> Self {
         Self {
@@ -190,10 +183,14 @@ pub(crate) fn append_move(
             location::require_known(node, journal.tx, journal.booking.member, to)?;
             tolerate_late(journal, batch, late, require_issuable(node, journal, batch, line))?;
         }
-        let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
-        let holds = holds.transpose()?.unwrap_or_default();
+        // A late move happened before anything was collected where its goods are now.
+        let holds = take_held(journal, batch, line, units.unsigned_abs(), late.is_none())?;
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
-        let departure = journal.append_as_of(late, EntryKind::Move, (batch, line.site), -units, other(to))?;
+        let departure = journal.append_as_of(late, EntryKind::Move, (batch, line.site), -units, other(to));
+        let departure = departure.map_err(|problem| {
+            let is_held = problem.known() == Some(Code::NodeStockHeld) && to == location::store(node);
+            if is_held { problem.advise("advice.name-hold") } else { problem }
+        })?;
         let arrival = journal.append_as_of(late, EntryKind::Move, (batch, to), units, other(line.site))?;
         [departure, arrival].into_iter().try_for_each(|number| journal.note_returned(&holds, number))?;
         if let Some(pack) = &line.scanned_box {
@@ -351,6 +348,24 @@ fn leaving(stock: LineStock, line: &BookedLine, late: Option<&LateEntry>) -> Res
     if late.is_some() { line.amount.units(stock.contents) } else { stock.taken(line.amount) }
 }
 
+/// Takes a line's `units` out of the hold that it names, and returns the holds that leave with them. A line of a recalled batch
+/// that names no hold takes collected units, if `may_be_collected`.
+fn take_held(
+    journal: &JournalWriter<'_>,
+    batch: &Batch,
+    line: &BookedLine,
+    units: u64,
+    may_be_collected: bool,
+) -> Result<Vec<(StoredHold, u64)>, Problem> {
+    match &line.hold {
+        Some(id) => journal.take_from_hold(batch, line.site, id, units),
+        None if may_be_collected && line.is_recalled => {
+            journal.take_collected(batch, line.site, units, line.scanned_box.is_some())
+        }
+        None => Ok(Vec::new()),
+    }
+}
+
 fn remove(
     journal: &mut JournalWriter<'_>,
     kind: EntryKind,
@@ -365,11 +380,7 @@ fn remove(
             holds.iter().filter(|(hold, _)| hold.reason.is_fault()).map(|(_, units)| units).sum::<u64>()
         };
         let is_all_faulty = late.is_none() && faulty(&journal.holds_at(batch, line.site)?) >= stock.units;
-        let holds = line.hold.as_ref().map(|id| journal.take_from_hold(batch, line.site, id, units.unsigned_abs()));
-        let holds = match holds.transpose()? {
-            None if line.takes_collected() => journal.take_collected(batch, line.site, units.unsigned_abs())?,
-            holds => holds.unwrap_or_default(),
-        };
+        let holds = take_held(journal, batch, line, units.unsigned_abs(), true)?;
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
         if let Some(pack) = line.scanned_box.as_ref().filter(|_| holds.iter().all(|(it, _)| it.returned_box.is_none()))
         {

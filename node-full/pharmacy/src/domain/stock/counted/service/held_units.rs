@@ -5,7 +5,7 @@
 //! its units are certainly gone.
 
 use super::{
-    batch::Batch,
+    batch::{Batch, LineStock},
     writer::{JournalWriter, shortage},
 };
 use crate::domain::restrictions::{
@@ -57,6 +57,7 @@ impl JournalWriter<'_> {
         let holds = self.holds_at(batch, site)?;
         let named = holds.iter().find(|(hold, held)| hold.id == id && *held >= units).cloned();
         let (named, total) = named.ok_or_else(|| invalid::value("hold", id, "invalid.hold"))?;
+        let size = self.stock(batch, site)?.contents.size();
         let mut leaving = Vec::new();
         for (hold, held) in holds {
             let staying = if hold.id == named.id || hold.includes.contains(&named.id) {
@@ -67,24 +68,46 @@ impl JournalWriter<'_> {
                 continue;
             };
             leaving.push((hold.clone(), held.min(units)));
-            self.set_held(batch, site, hold, staying)?;
+            let confirmed =
+                hold.confirmed.map(|part| HeldPart::new(site, part.units(size).saturating_sub(units), size));
+            self.set_held(batch, site, StoredHold { confirmed, ..hold }, staying)?;
         }
         Ok(leaving)
     }
 
     /// Takes up to `units` out of what staff have collected for a recall. Otherwise those holds would pass to the units that
-    /// are still on the shelf, and count them as collected.
-    pub(super) fn take_collected(&self, batch: &Batch, site: SiteId, mut units: u64) -> Result<HeldUnits, Problem> {
-        let mut leaving = Vec::new();
-        let is_collected = |(hold, _): &(StoredHold, u64)| hold.reason == HoldReason::Recall;
-        while units > 0
-            && let Some((hold, held)) = self.holds_at(batch, site)?.into_iter().find(is_collected)
-        {
-            let taken = held.min(units);
-            // Other holds on the same units stay, because nobody has said that their goods are leaving.
-            self.set_held(batch, site, hold.clone(), held - taken)?;
-            leaving.push((hold, taken));
-            units -= taken;
+    /// are still on the shelf, and count them as collected. `is_box` means one scanned box, which has no hold of its own.
+    pub(super) fn take_collected(
+        &self,
+        batch: &Batch,
+        site: SiteId,
+        units: u64,
+        is_box: bool,
+    ) -> Result<HeldUnits, Problem> {
+        let may_leave = |hold: &StoredHold| !is_box || hold.held_box().is_none();
+        let LineStock { contents, set_aside, .. } = self.stock(batch, site)?;
+        let (mut leaving, mut rest) = (Vec::new(), units);
+        for (hold, held) in self.holds_at(batch, site)? {
+            if rest > 0 && hold.leaves_first() && may_leave(&hold) {
+                let taken = held.min(rest);
+                // Other holds on the same units stay, because nobody has said that their goods are leaving.
+                self.set_held(batch, site, hold.clone(), held - taken)?;
+                leaving.push((hold, taken));
+                rest -= taken;
+            }
+        }
+        // Those holds still block, but their goods may have left, so they no longer count as set aside.
+        let size = contents.size();
+        let staying = stock_holds::set_aside(self.holds_at(batch, site)?, size);
+        let mut excess = stock_holds::total(&staying).saturating_sub(set_aside.saturating_sub(units));
+        for (hold, held) in stock_holds::outermost(&staying).filter(|(it, _)| !it.leaves_first() && may_leave(it)) {
+            // Whole packs do not come from loose units.
+            let lost = excess.min(if units.is_multiple_of(size) { held - held % size } else { *held });
+            if lost > 0 {
+                let confirmed = Some(HeldPart::new(site, held - lost, size));
+                StoredHold { confirmed, ..hold.clone() }.save(self.tx, self.booking.member, &batch.product)?;
+                excess -= lost;
+            }
         }
         Ok(leaving)
     }

@@ -61,6 +61,7 @@ pub fn list(node: &Node, member: MemberId, filter: &Filter, place: Option<&str>)
             quantity: balance.quantity,
             on_hand: stock.contents.quantity(stock.units),
             held: stock.contents.quantity(stock.held),
+            set_aside: stock.contents.quantity(stock.set_aside),
         });
     }
     Ok(CountedBalances { store: location::store(node).0, balances })

@@ -11,7 +11,6 @@ use crate::domain::{
     controlled,
     restrictions::{
         stock_holds,
-        types::HoldReason,
         usability::{Restriction, Usability},
     },
     stock::counted::types::{
@@ -104,7 +103,7 @@ pub fn hold_warning(node: &Node, origin: Booking<'_>, place: Option<&str>, lines
         let batch = Batch::find(&index, &line.product, &line.lot)?;
         let stock = batch.stock(&view, &index, origin.member, line.site)?;
         let holds = stock_holds::at_site(&view, &batch.key(origin.member), line.site, stock.contents.size())?;
-        let stays = holds.iter().any(|(hold, _)| !line.is_recalled || hold.reason != HoldReason::Recall);
+        let stays = holds.iter().any(|(hold, _)| !(line.is_recalled && hold.leaves_first()));
         Ok(stays && stock.free() > 0 && stock.taken(line.amount)?.unsigned_abs() < stock.units)
     };
     let lines = resolve_leaving(node, origin, place, lines).ok()?;
