@@ -1,7 +1,12 @@
 //! A recall's progress while stock leaves and doses are corrected.
 
 use super::{
-    HOSPITAL, Staff, batch_code, gtin, late::as_of_now, pack_code, prescriptions::DISPENSE, region, removals::removal,
+    HOSPITAL, Staff, batch_code, gtin,
+    late::as_of_now,
+    pack_code,
+    prescriptions::{DISPENSE, with},
+    region,
+    removals::removal,
     units, warnings,
 };
 use crate::test_node::TestNode;
@@ -117,6 +122,66 @@ async fn a_refused_move_to_the_store_says_how_to_name_the_hold() {
     hold_on_ward(staff, "damaged", &json!([part(5)])).await;
     let refused = staff.send(MOVE, &from_ward(MOVE, &json!([part(6)]))).await;
     assert!(refused.text().contains("--hold"), "{}", refused.text());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_is_repeated_without_its_hold_warns_and_its_reversal_is_not_collected() {
+    for route in ["/v1/stock/return", "/v1/stock/write-off"] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        staff.notice(&gtin(1), "A1").await;
+        hold_on_ward(staff, "recall", &json!([part(5)])).await;
+        staff.post(route, from_ward(route, &under_hold(staff, "recall", 5).await)).await;
+        let repeat = staff.send(route, &from_ward(route, &json!([part(5)]))).await;
+        assert_eq!(warnings(&repeat), "repeated-entry");
+        let entry = &repeat.json()["entries"][0]["number"];
+        staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Entered twice" })).await;
+        assert_eq!((packs_on_ward(staff).await, uncollected(staff).await), ([5, 5, 0], 5));
+        for (lines, rest) in [(part(2), 3), (scanned("S1"), 2), (part(2), 0)] {
+            hold_on_ward(staff, "recall", &json!([lines])).await;
+            assert_eq!(uncollected(staff).await, rest);
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removing_from_a_hold_on_everything_leaves_the_shelf_uncollected() {
+    let node = region().await;
+    let staff = ward_with_ten_packs(&node).await;
+    hold_on_ward(staff, "temperature", &json!([part(10)])).await;
+    staff.notice(&gtin(1), "A1").await;
+    hold_on_ward(staff, "recall", &json!([part(5)])).await;
+    let route = "/v1/stock/return";
+    staff.post(route, from_ward(route, &under_hold(staff, "temperature", 5).await)).await;
+    assert_eq!((packs_on_ward(staff).await, uncollected(staff).await), ([5, 5, 0], 5));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn holds_that_exceed_the_stock_move_to_the_store_and_still_cover_it() {
+    for order in [[("damaged", 2), ("recall", 7)], [("recall", 8), ("damaged", 1)]] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        let late = as_of_now(&node, DISPENSE);
+        hold_on_ward(staff, "damaged", &json!([part(2)])).await;
+        staff.notice(&gtin(1), "A1").await;
+        hold_on_ward(staff, "recall", &json!([part(8)])).await;
+        let (patient, code) = (staff.patient().await, batch_code(&gtin(1), "A1"));
+        staff.post(&late, json!({ "patient": patient, "code": code, "quantity": units(10), "location": "ICU" })).await;
+        for (reason, packs) in order {
+            staff.post(MOVE, from_ward(MOVE, &under_hold(staff, reason, packs).await)).await;
+            assert_eq!(uncollected(staff).await, 0, "{order:?}");
+        }
+        let balances = staff.get("/v1/stock/counted").await["balances"].take();
+        assert_eq!((balances.as_array().unwrap().len(), &balances[0]["held"]["value"]), (1, &json!(90)));
+    }
+}
+
+/// Returns a line of packs under the ward's oldest hold for `reason`.
+async fn under_hold(staff: Staff<'_>, reason: &str, packs: u64) -> Value {
+    let ward = staff.get("/v1/stock/counted?location=ICU").await["balances"][0]["site"].take();
+    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+    let hold = holds.as_array().unwrap().iter().find(|it| it["reason"] == reason && it["site"] == ward).unwrap();
+    json!([with(part(packs), "hold", hold["id"].clone())])
 }
 
 fn part(packs: u64) -> Value {

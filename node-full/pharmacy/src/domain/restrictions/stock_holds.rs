@@ -30,7 +30,7 @@ pub struct StoredHold {
     pub(crate) lot: Option<String>,
     /// The held part, or `None` for everything that the member has or receives.
     pub(crate) part: Option<HeldPart>,
-    /// The most that is still set aside, if held units may have left without naming the hold.
+    /// The most that is known to be off the shelf, if that may be less than `part`.
     #[serde(default)]
     pub(crate) confirmed: Option<HeldPart>,
     /// The product code and the serial of the counted box that was scanned for it.
@@ -111,6 +111,22 @@ impl StoredHold {
         self.reason == HoldReason::Recall
     }
 
+    /// Returns how many of its `held` units are known to be off the shelf.
+    pub(crate) fn set_aside(&self, held: u64, pack_size: u64) -> u64 {
+        if self.is_automatic() { 0 } else { self.confirmed.map_or(held, |part| part.units(pack_size).min(held)) }
+    }
+
+    /// Marks a hold on units that staff have not set aside themselves. A patient's return is never on a shelf.
+    pub(crate) fn unconfirmed(self) -> Self {
+        let is_returned = self.reason == HoldReason::PatientReturn || self.returned_box.is_some();
+        if is_returned { self } else { Self { confirmed: Some(HeldPart::new(SiteId(0), 0, 1)), ..self } }
+    }
+
+    /// Returns true if the node places such holds by itself, so that nobody has touched the shelf.
+    const fn is_automatic(&self) -> bool {
+        matches!(self.reason, HoldReason::Temperature | HoldReason::Contract)
+    }
+
     /// Adds or replaces the hold.
     pub(crate) fn save(&self, tx: &Transaction<'_>, member: MemberId, product: &ProductCode) -> Result {
         HOLDS.insert(tx, &(member, product.clone(), self.id.clone()), self)
@@ -184,23 +200,16 @@ pub(crate) fn at_site(
 
 /// Sums the units of holds at one location. A hold that another includes adds nothing.
 pub(crate) fn total(holds: &[(StoredHold, u64)]) -> u64 {
-    outermost(holds).map(|(_, units)| units).sum()
-}
-
-/// Lists the holds that no other includes.
-pub(crate) fn outermost(holds: &[(StoredHold, u64)]) -> impl Iterator<Item = &(StoredHold, u64)> {
     let included: HashSet<_> = holds.iter().flat_map(|(hold, _)| &hold.includes).collect();
-    holds.iter().filter(move |(hold, _)| !included.contains(&hold.id))
+    holds.iter().filter(|(hold, _)| !included.contains(&hold.id)).map(|(_, units)| units).sum()
 }
 
-/// Reduces holds to the units that staff are known to have taken off the shelf.
-pub(crate) fn set_aside(mut holds: Vec<(StoredHold, u64)>, pack_size: u64) -> Vec<(StoredHold, u64)> {
-    // The node places these by itself, so nobody has touched the shelf.
-    holds.retain(|(hold, _)| !matches!(hold.reason, HoldReason::Temperature | HoldReason::Contract));
-    for (hold, units) in &mut holds {
-        *units = hold.confirmed.map_or(*units, |part| part.units(pack_size).min(*units));
-    }
-    holds
+/// Lists the holds at one location with their units that are known to be off the shelf. No unit counts twice.
+pub(crate) fn set_aside(holds: &[(StoredHold, u64)], pack_size: u64) -> impl Iterator<Item = (&StoredHold, u64)> {
+    let certain = holds.iter().filter(|(hold, _)| !hold.is_automatic() && hold.confirmed.is_none());
+    let included: HashSet<_> = certain.flat_map(|(hold, _)| &hold.includes).collect();
+    let outermost = holds.iter().filter(move |(hold, _)| !included.contains(&hold.id));
+    outermost.map(move |(hold, held)| (hold, hold.set_aside(*held, pack_size)))
 }
 
 /// Returns the name under which a hold remembers a counted box.

@@ -26,7 +26,7 @@ impl Shelf {
             shelf.units += units;
             shelf.packs += units.div_ceil(shelf.size);
             let holds = stock_holds::at_site(index.view(), &batch.key(member), site, shelf.size)?;
-            let set_aside = stock_holds::set_aside(holds, shelf.size).into_iter().filter(|(_, units)| *units > 0);
+            let set_aside = holds.iter().filter(|(hold, held)| hold.set_aside(*held, shelf.size) > 0);
             shelf.held_boxes.extend(set_aside.filter_map(|(hold, _)| hold.held_box()));
         }
         Ok(shelf)

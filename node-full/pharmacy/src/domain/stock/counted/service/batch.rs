@@ -122,7 +122,7 @@ impl Batch {
         let units = packs.saturating_mul(contents.size()).saturating_sub(OPENED.get(rows, &key)?.unwrap_or(0));
         let holds = stock_holds::at_site(rows, &self.key(member), site, contents.size())?;
         let held = stock_holds::total(&holds).min(units);
-        let set_aside = stock_holds::total(&stock_holds::set_aside(holds, contents.size())).min(held);
+        let set_aside = stock_holds::set_aside(&holds, contents.size()).map(|(_, units)| units).sum::<u64>().min(held);
         Ok(LineStock { contents, units, held, set_aside })
     }
 

@@ -82,7 +82,7 @@ fn has_repeat(earlier: &[(ProductCode, StoredHold)], all: &[(ProductCode, Stored
     all.iter().any(|it| !ids.contains(&it.1.id) && subjects.contains(&subject(it)))
 }
 
-/// Puts everything of a batch that is at `sites` on hold, in addition to any holds that it has.
+/// Puts everything of a batch that is at `sites` on hold, in addition to any holds that it has. It stays on its shelves.
 pub(crate) fn hold_on_hand(
     journal: &JournalWriter<'_>,
     batch: &Batch,
@@ -92,7 +92,7 @@ pub(crate) fn hold_on_hand(
     for site in sites {
         let units = journal.stock(batch, *site)?.units;
         if units > 0 {
-            journal.hold(batch, *site, units, new_hold()?)?;
+            journal.hold(batch, *site, units, new_hold()?.unconfirmed())?;
         }
     }
     note("stock-hold", &batch.product, Some(batch.lot.as_str()));

@@ -11,7 +11,7 @@ use super::{
 use crate::domain::{
     restrictions::{
         boxes,
-        stock_holds::StoredHold,
+        stock_holds::{self, StoredHold},
         usability::{Purpose, Usability},
     },
     stock::{
@@ -184,19 +184,25 @@ pub(crate) fn append_move(
             tolerate_late(journal, batch, late, require_issuable(node, journal, batch, line))?;
         }
         // A late move happened before anything was collected where its goods are now.
-        let holds = take_held(journal, batch, line, units.unsigned_abs(), late.is_none())?;
+        let mut holds = take_held(journal, batch, line, units.unsigned_abs(), late.is_none())?;
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
-        let departure = journal.append_as_of(late, EntryKind::Move, (batch, line.site), -units, other(to));
-        let departure = departure.map_err(|problem| {
-            let is_held = problem.known() == Some(Code::NodeStockHeld) && to == location::store(node);
-            if is_held { problem.advise("advice.name-hold") } else { problem }
-        })?;
+        let (from, mut overlapping) = ((batch, line.site), Vec::new());
+        let departure = if late.is_none() && stock_holds::total(&holds) >= units.unsigned_abs() {
+            overlapping = journal.overlapping_holds(from, units.unsigned_abs(), &holds)?;
+            journal.append_entry(EntryKind::Move, from, -units, other(to), false)?
+        } else {
+            journal.append_as_of(late, EntryKind::Move, from, -units, other(to)).map_err(|problem| {
+                let is_held = problem.known() == Some(Code::NodeStockHeld) && to == location::store(node);
+                if is_held { problem.advise("advice.name-hold") } else { problem }
+            })?
+        };
         let arrival = journal.append_as_of(late, EntryKind::Move, (batch, to), units, other(line.site))?;
         [departure, arrival].into_iter().try_for_each(|number| journal.note_returned(&holds, number))?;
         if let Some(pack) = &line.scanned_box {
             returned_boxes::note_move(journal.tx, &(journal.booking.member, pack.clone()), to)?;
         }
         journal.carry_recount(batch, [line.site, to])?;
+        holds.extend(overlapping);
         journal.carry_holds(batch, to, holds)?;
         journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
     })

@@ -15,7 +15,7 @@ use crate::domain::restrictions::{
 use medproof_basics::keyring::random;
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::SiteId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 /// Holds, each with a number of base units.
 type HeldUnits = Vec<(StoredHold, u64)>;
@@ -57,7 +57,7 @@ impl JournalWriter<'_> {
         let holds = self.holds_at(batch, site)?;
         let named = holds.iter().find(|(hold, held)| hold.id == id && *held >= units).cloned();
         let (named, total) = named.ok_or_else(|| invalid::value("hold", id, "invalid.hold"))?;
-        let size = self.stock(batch, site)?.contents.size();
+        let before = self.stock(batch, site)?;
         let mut leaving = Vec::new();
         for (hold, held) in holds {
             let staying = if hold.id == named.id || hold.includes.contains(&named.id) {
@@ -68,11 +68,10 @@ impl JournalWriter<'_> {
                 continue;
             };
             leaving.push((hold.clone(), held.min(units)));
-            let confirmed =
-                hold.confirmed.map(|part| HeldPart::new(site, part.units(size).saturating_sub(units), size));
-            self.set_held(batch, site, StoredHold { confirmed, ..hold }, staying)?;
+            self.set_held(batch, site, hold, staying)?;
         }
-        Ok(leaving)
+        let ids: HashSet<_> = leaving.iter().map(|(hold, _)| hold.id.clone()).collect();
+        self.limit_set_aside((batch, site), before, units, |hold| ids.contains(&hold.id)).map(|()| leaving)
     }
 
     /// Takes up to `units` out of what staff have collected for a recall. Otherwise those holds would pass to the units that
@@ -85,7 +84,7 @@ impl JournalWriter<'_> {
         is_box: bool,
     ) -> Result<HeldUnits, Problem> {
         let may_leave = |hold: &StoredHold| !is_box || hold.held_box().is_none();
-        let LineStock { contents, set_aside, .. } = self.stock(batch, site)?;
+        let before = self.stock(batch, site)?;
         let (mut leaving, mut rest) = (Vec::new(), units);
         for (hold, held) in self.holds_at(batch, site)? {
             if rest > 0 && hold.leaves_first() && may_leave(&hold) {
@@ -96,20 +95,52 @@ impl JournalWriter<'_> {
                 rest -= taken;
             }
         }
-        // Those holds still block, but their goods may have left, so they no longer count as set aside.
-        let size = contents.size();
-        let staying = stock_holds::set_aside(self.holds_at(batch, site)?, size);
-        let mut excess = stock_holds::total(&staying).saturating_sub(set_aside.saturating_sub(units));
-        for (hold, held) in stock_holds::outermost(&staying).filter(|(it, _)| !it.leaves_first() && may_leave(it)) {
-            // Whole packs do not come from loose units.
-            let lost = excess.min(if units.is_multiple_of(size) { held - held % size } else { *held });
-            if lost > 0 {
-                let confirmed = Some(HeldPart::new(site, held - lost, size));
-                StoredHold { confirmed, ..hold.clone() }.save(self.tx, self.booking.member, &batch.product)?;
-                excess -= lost;
+        self.limit_set_aside((batch, site), before, units, may_leave).map(|()| leaving)
+    }
+
+    /// Assumes that the `units` which leave the stock `before` were set aside, as far as they fit the holds that `may_leave`
+    /// selects. Those holds still block all of their units.
+    fn limit_set_aside(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        before: LineStock,
+        units: u64,
+        may_leave: impl Fn(&StoredHold) -> bool,
+    ) -> Result<(), Problem> {
+        let (size, remaining) = (before.contents.size(), before.set_aside.saturating_sub(units));
+        // A limited hold no longer stands for those that it includes, so they need another pass.
+        let mut has_changed = true;
+        while std::mem::take(&mut has_changed) {
+            let holds = self.holds_at(batch, site)?;
+            let set_aside: Vec<_> = stock_holds::set_aside(&holds, size).collect();
+            let mut excess = set_aside.iter().map(|(_, held)| held).sum::<u64>().saturating_sub(remaining);
+            for (hold, held) in set_aside.into_iter().filter(|(hold, _)| may_leave(hold)) {
+                // Whole packs do not come from loose units.
+                let lost = excess.min(if units.is_multiple_of(size) { held - held % size } else { held });
+                if lost > 0 {
+                    let confirmed = Some(HeldPart::new(site, held - lost, size));
+                    StoredHold { confirmed, ..hold.clone() }.save(self.tx, self.booking.member, &batch.product)?;
+                    (excess, has_changed) = (excess - lost, true);
+                }
             }
         }
-        Ok(leaving)
+        Ok(())
+    }
+
+    /// Returns the other holds that may be on `units` which move under the holds `leaving`, because they exceed what stays.
+    pub(super) fn overlapping_holds(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        units: u64,
+        leaving: &HeldUnits,
+    ) -> Result<HeldUnits, Problem> {
+        let staying = self.holds_at(batch, site)?;
+        let remaining = self.stock(batch, site)?.units.saturating_sub(units);
+        let overlap = stock_holds::total(&staying).saturating_sub(remaining).min(units);
+        let ids: HashSet<_> = leaving.iter().map(|(hold, _)| &hold.id).collect();
+        let others = staying.into_iter().filter(|(hold, _)| overlap > 0 && !ids.contains(&hold.id));
+        let copy = |hold: StoredHold| StoredHold { includes: Vec::new(), ..hold.unconfirmed() };
+        Ok(others.map(|(hold, held)| (copy(hold), held.min(overlap))).collect())
     }
 
     /// Ends all holds at a location, and returns them for [`Self::carry_holds`].

@@ -99,7 +99,7 @@ impl JournalWriter<'_> {
         }
         for hold in stock_holds::on_batch(self.tx, &wrong.key(self.booking.member))? {
             if !wrong.lot.is_same(&right.lot) {
-                self.copy_hold(line, &hold, received)?;
+                self.copy_hold(line, &hold.unconfirmed(), received)?;
             }
         }
         Ok(())
@@ -125,7 +125,7 @@ impl JournalWriter<'_> {
                 |it: &MissingUnits| it.searched < entry.number && (!it.is_displaced || it.is_from(&batch, site));
             for (_, it) in missing.iter_mut().filter(|(_, it)| may_be(it)) {
                 if !present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units) {
-                    self.copy_hold((&batch, site), &it.hold, it.units.min(found))?;
+                    self.copy_hold((&batch, site), &it.hold.clone().unconfirmed(), it.units.min(found))?;
                 }
                 if it.searched > 0 && found == it.units && it.is_from(&batch, site) {
                     it.units = 0;

@@ -56,7 +56,7 @@ impl JournalWriter<'_> {
             let lots = mixed::others(&self.index, self.booking.member, (&wrong.product, &wrong.lot), hold.time_ms)?;
             let mut passed = 0;
             for other in lots.iter().filter_map(|lot| Batch::find(&self.index, &wrong.product, lot).ok()) {
-                passed += self.copy_hold((&other, site), &hold, held.min(lost))?;
+                passed += self.copy_hold((&other, site), &hold.clone().unconfirmed(), held.min(lost))?;
             }
             self.note_missing(wrong, hold, held.saturating_sub(remaining + passed))?;
         }

@@ -89,9 +89,13 @@ struct Subject {
     kind: EntryKind,
     /// `None` for a patient's return, which is the same wherever staff put it.
     sites: Option<(u64, Option<u64>)>,
-    /// The hold, box or dispensing that the units come from.
-    source: Option<String>,
 }
+
+/// The hold, box or dispensing that units come from. An entry without one may repeat any other.
+type Source = Option<String>;
+
+/// Entries, added up by their subject, their time of booking and their source.
+type Parts = BTreeMap<((Subject, u64), Source), Part>;
 
 /// The entries of one booking with one subject. The node splits a line by order, so there may be several.
 struct Part {
@@ -104,16 +108,19 @@ struct Part {
 
 impl Part {
     fn repeats(&self, earlier: &Self) -> bool {
-        let are_same =
-            |one: &Option<String>, other: &Option<String>| one.as_ref().zip(other.as_ref()).map(|(a, b)| a == b);
         // A delivery note lists a batch once, so any second entry under it is suspect.
         earlier.units != 0
-            && are_same(&self.note, &earlier.note).unwrap_or_else(|| {
+            && are_same(self.note.as_deref(), earlier.note.as_deref()).unwrap_or_else(|| {
                 self.units == earlier.units
                     && self.timing.is_close(earlier.timing)
-                    && are_same(&self.order, &earlier.order) != Some(false)
+                    && are_same(self.order.as_deref(), earlier.order.as_deref()) != Some(false)
             })
     }
+}
+
+/// Compares two texts, if both are known.
+fn are_same(one: Option<&str>, other: Option<&str>) -> Option<bool> {
+    one.zip(other).map(|(one, other)| one == other)
 }
 
 fn has_repeat(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) -> Result<bool, Problem> {
@@ -125,8 +132,12 @@ fn has_repeat(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) 
     let booked = parts(rows, member, entries.iter().map(|it| (it, units(it))))?;
     for batch in batches {
         let earlier = net_entries(rows, member, batch, (first.number, since_ms))?;
-        for ((subject, _), part) in parts(rows, member, earlier.iter().map(|(entry, units)| (entry, *units)))? {
-            if booked.get(&(subject, first.time_ms)).is_some_and(|it| it.repeats(&part)) {
+        for (((subject, _), source), part) in parts(rows, member, earlier.iter().map(|(it, units)| (it, *units)))? {
+            let start = ((subject, first.time_ms), None);
+            let mut alike = booked.range(&start..).take_while(|((key, _), _)| *key == start.0);
+            if alike
+                .any(|((_, own), it)| are_same(own.as_deref(), source.as_deref()) != Some(false) && it.repeats(&part))
+            {
                 return Ok(true);
             }
         }
@@ -134,12 +145,11 @@ fn has_repeat(rows: &impl Readable, member: MemberId, entries: &[JournalEntry]) 
     Ok(false)
 }
 
-/// Adds entries up by their subject and their time of booking.
 fn parts<'a>(
     rows: &impl Readable,
     member: MemberId,
     entries: impl Iterator<Item = (&'a JournalEntry, i64)>,
-) -> NodeResult<BTreeMap<(Subject, u64), Part>> {
+) -> NodeResult<Parts> {
     let mut parts = BTreeMap::new();
     let is_compared = |it: &JournalEntry| {
         !matches!(it.kind, EntryKind::Dispense | EntryKind::Undo | EntryKind::Adjustment) && it.details.serial.is_none()
@@ -149,15 +159,15 @@ fn parts<'a>(
             batch: (entry.product.clone(), entry.lot.clone()),
             kind: entry.kind,
             sites: (entry.kind != EntryKind::PatientReturn).then_some((entry.site, entry.details.other_site)),
-            source: SOURCES.get(rows, &(member, entry.number))?.or_else(|| entry.details.dispensing.clone()),
         };
+        let source = SOURCES.get(rows, &(member, entry.number))?.or_else(|| entry.details.dispensing.clone());
         let part = Part {
             units: 0,
             timing: Timing::of(rows, member, entry)?,
             note: entry.details.delivery_note.as_deref().map(fold),
             order: entry.details.order.clone().filter(|_| entry.kind == EntryKind::Receipt || entry.sale().is_some()),
         };
-        parts.entry((subject, entry.time_ms)).or_insert(part).units += units;
+        parts.entry(((subject, entry.time_ms), source)).or_insert(part).units += units;
     }
     Ok(parts)
 }

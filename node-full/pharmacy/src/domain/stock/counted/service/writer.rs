@@ -175,7 +175,8 @@ impl JournalWriter<'_> {
         self.append_entry(kind, (batch, site), change, details, false)
     }
 
-    fn append_entry(
+    /// Like [`Self::append`]. `needs_free` refuses to take units that are on hold.
+    pub(super) fn append_entry(
         &mut self,
         kind: EntryKind,
         (batch, site): (&Batch, SiteId),

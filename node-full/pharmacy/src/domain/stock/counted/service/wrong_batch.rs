@@ -192,8 +192,9 @@ impl WrongBatch<'_> {
         // Units that a count left out lay among the others, so they share a hold on all of those.
         let held =
             if before.free() == 0 { moved.unsigned_abs() } else { taken.unsigned_abs().saturating_sub(before.free()) };
-        for (hold, own) in &holds {
-            journal.copy_hold((self.right, site), hold, if *own >= before.units { held } else { held.min(*own) })?;
+        for (hold, own) in holds {
+            let (hold, units) = if own >= before.units { (hold, held) } else { (hold.unconfirmed(), held.min(own)) };
+            journal.copy_hold((self.right, site), &hold, units)?;
         }
         (first..=journal.last_number()).try_for_each(|number| journal.mark(number, entry, (false, self.reason)))?;
         Ok(Restated { entry: entry.clone(), cancellation, repetition })
