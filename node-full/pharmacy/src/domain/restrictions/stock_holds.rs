@@ -70,6 +70,8 @@ struct ReleasedHold {
 }
 
 impl HeldPart {
+    pub(crate) const NONE: Self = Self::new(SiteId(0), 0, 1);
+
     pub(crate) const fn new(site: SiteId, units: u64, pack_size: u64) -> Self {
         Self { site: site.0, units, pack_size }
     }
@@ -119,7 +121,7 @@ impl StoredHold {
     /// Marks a hold on units that staff have not set aside themselves. A patient's return is never on a shelf.
     pub(crate) fn unconfirmed(self) -> Self {
         let is_returned = self.reason == HoldReason::PatientReturn || self.returned_box.is_some();
-        if is_returned { self } else { Self { confirmed: Some(HeldPart::new(SiteId(0), 0, 1)), ..self } }
+        if is_returned { self } else { Self { confirmed: Some(HeldPart::NONE), ..self } }
     }
 
     /// Returns true if the node places such holds by itself, so that nobody has touched the shelf.

@@ -137,9 +137,12 @@ impl JournalWriter<'_> {
         let staying = self.holds_at(batch, site)?;
         let remaining = self.stock(batch, site)?.units.saturating_sub(units);
         let overlap = stock_holds::total(&staying).saturating_sub(remaining).min(units);
-        let ids: HashSet<_> = leaving.iter().map(|(hold, _)| &hold.id).collect();
-        let others = staying.into_iter().filter(|(hold, _)| overlap > 0 && !ids.contains(&hold.id));
-        let copy = |hold: StoredHold| StoredHold { includes: Vec::new(), ..hold.unconfirmed() };
+        // The recall blocks them anyway, and a second hold for one reason would only list them twice.
+        let adds_reason =
+            |hold: &StoredHold| !hold.leaves_first() && leaving.iter().all(|(it, _)| it.reason != hold.reason);
+        let others = staying.into_iter().filter(|(hold, _)| overlap > 0 && adds_reason(hold));
+        let confirmed = Some(HeldPart::NONE);
+        let copy = |hold: StoredHold| StoredHold { includes: Vec::new(), confirmed, ..hold };
         Ok(others.map(|(hold, held)| (copy(hold), held.min(overlap))).collect())
     }
 
