@@ -44,10 +44,12 @@ async fn mixed_stock_may_be_of_either_batch_until_it_is_counted() {
     staff.notice(&product, "B2").await;
     assert_eq!(staff.refusal(DISPENSE, one_pack().await).await, "node.stock.held");
     assert_eq!(staff.units(&product, "usable").await, 0);
+    assert_eq!(staff.progress(&product, "B2").await["disputed_lots"], json!(["A1"]));
     staff.post("/v1/stocktakes", json!({})).await;
     let counts = ["A1", "B2"].map(|lot| json!({ "product": product, "lot": lot, "quantity": 4 }));
     staff.post("/v1/stocktakes/1/count", json!({ "batches": counts })).await;
     staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Sorted" })).await;
+    assert!(staff.progress(&product, "B2").await["disputed_lots"].is_null());
     staff.post(DISPENSE, one_pack().await).await;
     assert_eq!(staff.affected(&product, "B2").await, [0, 3]);
     let late = staff

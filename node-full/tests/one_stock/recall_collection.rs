@@ -176,12 +176,48 @@ async fn holds_that_exceed_the_stock_move_to_the_store_and_still_cover_it() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn moving_holds_that_exceed_the_stock_lists_no_pack_twice() {
+    for reason in ["recall", "damaged"] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        let late = as_of_now(&node, DISPENSE);
+        staff.notice(&gtin(1), "A1").await;
+        hold_on_ward(staff, reason, &json!([part(6), part(4)])).await;
+        let (patient, code) = (staff.patient().await, batch_code(&gtin(1), "A1"));
+        staff.post(&late, json!({ "patient": patient, "code": code, "quantity": units(10), "location": "ICU" })).await;
+        while let Some(hold) = ward_hold(staff, reason).await {
+            let line = with(part(hold["quantity"]["value"].as_u64().unwrap() / 10), "hold", hold["id"].clone());
+            staff.post(MOVE, from_ward(MOVE, &json!([line]))).await;
+        }
+        let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+        let held = holds.as_array().unwrap().iter().filter_map(|it| it["quantity"]["value"].as_u64());
+        assert_eq!((held.sum::<u64>(), uncollected(staff).await), (90, 0), "{reason}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recall_names_a_mixed_batch_while_that_has_stock() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 6, "10").await;
+    let receipt = staff.buy(&gtin(1), 5, "10").await;
+    staff.amend(&receipt, json!({ "lot": "B2" })).await;
+    staff.notice(&gtin(1), "B2").await;
+    assert_eq!(staff.progress(&gtin(1), "B2").await["disputed_lots"], json!(["A1"]));
+    staff.post("/v1/stock/return", removal(&gtin(1), 6)).await;
+    assert!(staff.progress(&gtin(1), "B2").await["disputed_lots"].is_null());
+}
+
 /// Returns a line of packs under the ward's oldest hold for `reason`.
 async fn under_hold(staff: Staff<'_>, reason: &str, packs: u64) -> Value {
-    let ward = staff.get("/v1/stock/counted?location=ICU").await["balances"][0]["site"].take();
+    json!([with(part(packs), "hold", ward_hold(staff, reason).await.unwrap()["id"].clone())])
+}
+
+async fn ward_hold(staff: Staff<'_>, reason: &str) -> Option<Value> {
+    let ward = staff.get("/v1/stock/counted?location=ICU").await["balances"].get(0)?["site"].clone();
     let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
-    let hold = holds.as_array().unwrap().iter().find(|it| it["reason"] == reason && it["site"] == ward).unwrap();
-    json!([with(part(packs), "hold", hold["id"].clone())])
+    holds.as_array().unwrap().iter().find(|it| it["reason"] == reason && it["site"] == ward).cloned()
 }
 
 fn part(packs: u64) -> Value {

@@ -6484,7 +6484,7 @@ export interface components {
              */
             completed_ms?: number | null;
             /**
-             * @description The batches in its stock that may be these goods, because the other party of an order has sent them under this number.
+             * @description The batches in its stock that may include these goods, because two batches are mixed or the parties of an order disagree.
              *     They are blocked, and in none of its figures.
              */
             disputed_lots?: string[];

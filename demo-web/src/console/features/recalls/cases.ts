@@ -61,8 +61,8 @@ const followed = (
     (holder) => holder.member === user.member || (!closed && (isOrdered || isAffected(summarise([holder])))),
   );
 
-const isUnfinished = ({ open, unreached, setAside, silent, awaited }: Summary): boolean =>
-  open + unreached + setAside + silent + awaited > 0;
+const isUnfinished = ({ open, unreached, setAside, silent, awaited, disputed }: Summary): boolean =>
+  open + unreached + setAside + silent + awaited + disputed > 0;
 
 function batchCase(row: RecallRow, user: User, language: Language): RecallCase {
   const { scope, state, recall, progress } = row;

@@ -18,7 +18,7 @@ interface Props {
 export function ClosingButtons({ progress }: Props): ReactNode {
   const user = useUser();
   const own = progress.holders.find(({ member }) => member === user.member);
-  const hasWork = own && (isAffected(summarise([own])) || Boolean(own.disputed_lots?.length));
+  const hasWork = own && isAffected(summarise([own]));
   if (!progress.is_ordered || progress.closed_ms) return null;
   return (
     <>
@@ -89,8 +89,8 @@ const MESSAGES = defineMessages({
     "在非成员单位的药品：{count}。尚无成员单位收货，须由发货单位联系购货单位追回。",
   ],
   disputed: [
-    "Stock under batch {lots} may be these goods, because the parties of an order disagree about its number.",
-    "批号 {lots} 的库存可能属于本次召回：订单双方记录的批号不符。",
+    "Stock under batch {lots} may be these goods: the two batches are mixed, or the parties of an order disagree about the number. Read the boxes, and settle the task on the stock page.",
+    "批号 {lots} 的库存可能属于本次召回：两个批号混放，或订单双方记录的批号不符。请核对实物，并处理库存页面中的待办事项。",
   ],
   anyway: ["End the work anyway", "已知悉，仍予结束"],
   completed: ["Your organisation declared its work complete on {time}", "本单位已于 {time} 上报完成"],

@@ -31,6 +31,8 @@ export interface Summary {
   outdated: number;
   /** Sales whose buyer has newer figures than its supplier, which may have a return. */
   awaited: number;
+  /** Other batches whose stock may include these goods. */
+  disputed: number;
   /** Packs that have left the network, where nobody reports on them. */
   outside: number;
   /** All packs to account for. */
@@ -85,6 +87,7 @@ export function summarise(holders: readonly Schema<"HolderProgress">[]): Summary
     silent: new Set(holders.filter(({ collection }) => !collection).map(({ member }) => member)).size,
     outdated: new Set(holders.filter((holder) => holder.is_outdated).map(({ member }) => member)).size,
     awaited: sum(holders.map((holder) => holder.awaited_orders ?? 0)),
+    disputed: sum(holders.map((holder) => holder.disputed_lots?.length ?? 0)),
     outside,
     total: open + collected + missing + unconfirmed + outside,
     unreported: addCounts(holders.filter((holder) => !holder.patients)).dispensed,
@@ -104,8 +107,8 @@ export const summariseOwn = ({ holders }: Pick<Schema<"RecallProgress">, "holder
   summarise(holders.filter((holder) => holder.member === member));
 
 /** Returns true if any of the counts is not zero. */
-export const isAffected = ({ counts, awaited, outside, patients }: Summary): boolean =>
-  STAGES.some((stage) => counts[stage] > 0) || awaited + outside > 0 || Boolean(patients?.affected);
+export const isAffected = ({ counts, awaited, disputed, outside, patients }: Summary): boolean =>
+  STAGES.some((stage) => counts[stage] > 0) || awaited + disputed + outside > 0 || Boolean(patients?.affected);
 
 /** Returns true if somebody may have got the goods who is not among the counted patients. */
 export const hasUnlisted = ({ patients, unreported, silent, outdated }: Summary): boolean =>

@@ -189,6 +189,7 @@ export const MESSAGES = defineMessages({
     "购货单位的最新数据尚未送达供货单位，可能还有退货在途。",
   ],
   returnsUnknown: ["Returns may be missing", "退货数据可能不全"],
+  otherBatch: ["More may be under another batch", "其他批号中可能还有"],
   asOf: ["as of {time}", "截至 {time}"],
   todoUnknown: ["{name}: check your stock, the progress could not be loaded", "{name}：进度加载失败，请核查库存"],
   todoRecent: ["{name}: do not use", "{name}：请勿使用"],

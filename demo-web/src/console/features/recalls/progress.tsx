@@ -74,9 +74,15 @@ export function ProgressBars({ summary }: { summary: Summary }): ReactNode {
 }
 
 /** Returns the warning that replaces a bar which would promise too much. */
-function findGap(summary: Summary, isOfPatients: boolean, isFull: boolean): "listIncomplete" | "returnsUnknown" | null {
+function findGap(
+  summary: Summary,
+  isOfPatients: boolean,
+  isFull: boolean,
+): "listIncomplete" | "returnsUnknown" | "otherBatch" | null {
   if ((isOfPatients || isFull) && hasUnlisted(summary)) return "listIncomplete";
-  return !isOfPatients && isFull && summary.awaited > 0 ? "returnsUnknown" : null;
+  if (isOfPatients || !isFull) return null;
+  if (summary.awaited > 0) return "returnsUnknown";
+  return summary.disputed > 0 ? "otherBatch" : null;
 }
 
 /** A bar that rounds down, so that it shows 100% only when nothing is left. */

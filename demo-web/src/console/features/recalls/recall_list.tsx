@@ -95,8 +95,8 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
   const share = (row: RecallRow): ReactNode => {
     const summary = summaryOf(row);
     if (!summary) return null;
-    const { collected, open, missing, total, unreached, awaited } = summary;
-    const hasWorkLeft = unreached + awaited > 0 || hasUnlisted(summary);
+    const { collected, open, missing, total, unreached, awaited, disputed } = summary;
+    const hasWorkLeft = unreached + awaited + disputed > 0 || hasUnlisted(summary);
     return (
       <>
         {total > 0 && !(collected === total && hasWorkLeft) && (
@@ -106,6 +106,7 @@ function RecallTable({ rows, isOwn }: { rows: RecallRow[]; isOwn: boolean }): Re
         {missing > 0 && <StatusTag tone="warning">{t("missingPacks", { count: missing })}</StatusTag>}
         {unreached > 0 && <div className="secondary">{t("stillToReach", { count: unreached })}</div>}
         {awaited > 0 && <StatusTag tone="warning">{t("returnsUnknown")}</StatusTag>}
+        {disputed > 0 && <StatusTag tone="warning">{t("otherBatch")}</StatusTag>}
         {hasUnlisted(summary) && <StatusTag tone="warning">{t("listIncomplete")}</StatusTag>}
       </>
     );

@@ -63,18 +63,16 @@ pub(crate) fn others(
     Ok(found)
 }
 
-/// Lists the unsorted batches whose goods the other party of an order has sent as `lot`.
-pub(crate) fn disputed(
+/// Lists the unsorted batches that may include `lot`, each with the cause.
+pub(crate) fn unsorted_with(
     index: &LedgerIndex<'_>,
     member: MemberId,
     product: &ProductCode,
     lot: &Lot,
-) -> Result<Vec<Lot>> {
+) -> Result<Vec<(ProductCode, Lot, MixSource)>> {
     let mut mixes = of_medicine(index, member, product)?;
-    mixes.retain(|((.., (other, source)), until_ms)| {
-        other.is_same(lot) && matches!(source, MixSource::Order(_)) && *until_ms == UNSORTED
-    });
-    Ok(mixes.into_iter().map(|(key, _)| key.2).collect())
+    mixes.retain(|((.., (other, _)), until_ms)| other.is_same(lot) && *until_ms == UNSORTED);
+    Ok(mixes.into_iter().map(|((_, product, wrong, (_, source)), _)| (product, wrong, source)).collect())
 }
 
 /// Lists the batches of a medicine that have ever been among another one's stock.

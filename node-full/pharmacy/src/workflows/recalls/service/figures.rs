@@ -13,8 +13,9 @@ use crate::{
     domain::{
         restrictions::{
             letters::{medicines::MedicineFinder, orders::Target},
-            mixed,
+            mixed::{self, MixSource},
         },
+        stock::counted::service::journal,
         trade::service::orders::transit::{self, Transit},
     },
     workflows::{
@@ -85,8 +86,12 @@ impl Scope {
 
     fn disputed_lots(&self, node: &Node, member: MemberId) -> Result<Vec<String>> {
         let (product, Some(lot)) = &self.target else { return Ok(Vec::new()) };
-        let found = BTreeSet::from_iter(mixed::disputed(&LedgerIndex::new(&node.view()), member, product, lot)?);
-        Ok(found.iter().map(|it| it.as_str().to_owned()).collect())
+        let mut found = BTreeSet::new();
+        for (code, other, source) in mixed::unsorted_with(&LedgerIndex::new(&node.view()), member, product, lot)? {
+            let has_stock = !journal::balances(node, member, Some(&code), Some(&other))?.is_empty();
+            found.extend((has_stock || matches!(source, MixSource::Order(_))).then(|| other.as_str().to_owned()));
+        }
+        Ok(found.into_iter().collect())
     }
 }
 

@@ -53,7 +53,7 @@ pub struct HolderProgress {
     /// The state of its shelves. Null means "not reported": it may have stock that the ledger does not show.
     #[serde(default)]
     pub collection: Option<Collection>,
-    /// The batches in its stock that may be these goods, because the other party of an order has sent them under this number.
+    /// The batches in its stock that may include these goods, because two batches are mixed or the parties of an order disagree.
     /// They are blocked, and in none of its figures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disputed_lots: Vec<String>,
