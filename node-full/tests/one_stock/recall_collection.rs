@@ -158,13 +158,19 @@ async fn removing_from_a_hold_on_everything_leaves_the_shelf_uncollected() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn holds_that_exceed_the_stock_move_to_the_store_and_still_cover_it() {
-    for order in [[("damaged", 2), ("recall", 7)], [("recall", 8), ("damaged", 1)]] {
+    for order in [
+        [("damaged", 2), ("recall", 7)],
+        [("recall", 7), ("damaged", 2)],
+        [("damaged", 2), ("quality", 7)],
+        [("quality", 8), ("damaged", 1)],
+    ] {
+        let (other, _) = order.into_iter().find(|(reason, _)| *reason != "damaged").unwrap();
         let node = region().await;
         let staff = ward_with_ten_packs(&node).await;
         let late = as_of_now(&node, DISPENSE);
         hold_on_ward(staff, "damaged", &json!([part(2)])).await;
         staff.notice(&gtin(1), "A1").await;
-        hold_on_ward(staff, "recall", &json!([part(8)])).await;
+        hold_on_ward(staff, other, &json!([part(8)])).await;
         let (patient, code) = (staff.patient().await, batch_code(&gtin(1), "A1"));
         staff.post(&late, json!({ "patient": patient, "code": code, "quantity": units(10), "location": "ICU" })).await;
         for (reason, packs) in order {
@@ -207,6 +213,36 @@ async fn a_recall_names_a_mixed_batch_while_that_has_stock() {
     assert_eq!(staff.progress(&gtin(1), "B2").await["disputed_lots"], json!(["A1"]));
     staff.post("/v1/stock/return", removal(&gtin(1), 6)).await;
     assert!(staff.progress(&gtin(1), "B2").await["disputed_lots"].is_null());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_that_are_collected_again_may_leave_under_either_hold() {
+    let route = "/v1/stock/return";
+    for reason in ["inspection", "recall"] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        staff.notice(&gtin(1), "A1").await;
+        hold_on_ward(staff, "recall", &json!([part(5)])).await;
+        let entry = staff.post(route, from_ward(route, &json!([part(2)]))).await["entries"][0]["number"].take();
+        staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Not sent" })).await;
+        hold_on_ward(staff, "recall", &json!([part(2)])).await;
+        staff.post(route, from_ward(route, &under_hold(staff, reason, 2).await)).await;
+        assert_eq!((packs_on_ward(staff).await[2], uncollected(staff).await), (3, 5), "{reason}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_return_that_is_repeated_from_a_like_hold_warns() {
+    let route = "/v1/stock/return";
+    for reason in ["damaged", "recall"] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        hold_on_ward(staff, reason, &json!([part(3), part(3)])).await;
+        for warning in ["", "repeated-entry"] {
+            let returned = staff.send(route, &from_ward(route, &under_hold(staff, reason, 3).await)).await;
+            assert_eq!((returned.status.as_u16(), warnings(&returned)), (201, warning), "{reason}");
+        }
+    }
 }
 
 /// Returns a line of packs under the ward's oldest hold for `reason`.

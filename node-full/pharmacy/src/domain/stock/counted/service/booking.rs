@@ -414,8 +414,12 @@ pub(super) fn append_lines(
     for (item, line) in numbered(lines) {
         let batch = Batch::find(&journal.index, &line.product, &line.lot);
         let first = journal.last_number() + 1;
-        batch.and_then(|batch| book(journal, &batch, &line)).map_err(|problem| problem.extra("item", item))?;
-        repeats::note_source(journal.tx, journal.booking.member, first..=journal.last_number(), &line)?;
+        let source = batch.and_then(|batch| {
+            let source = repeats::source(journal, &batch, &line)?;
+            book(journal, &batch, &line).map(|()| source)
+        });
+        let source = source.map_err(|problem| problem.extra("item", item))?;
+        repeats::note_source(journal.tx, journal.booking.member, first..=journal.last_number(), source)?;
         line.scanned_box
             .iter()
             .try_for_each(|pack| boxes::remember(journal.tx, journal.booking.member, pack, &line.lot))?;

@@ -15,7 +15,7 @@ use crate::domain::restrictions::{
 use medproof_basics::keyring::random;
 use medproof_platform::api::{invalid, problem::Problem};
 use medproof_rules::body::SiteId;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 
 /// Holds, each with a number of base units.
 type HeldUnits = Vec<(StoredHold, u64)>;
@@ -70,8 +70,8 @@ impl JournalWriter<'_> {
             leaving.push((hold.clone(), held.min(units)));
             self.set_held(batch, site, hold, staying)?;
         }
-        let ids: HashSet<_> = leaving.iter().map(|(hold, _)| hold.id.clone()).collect();
-        self.limit_set_aside((batch, site), before, units, |hold| ids.contains(&hold.id)).map(|()| leaving)
+        // Staff may have collected these very units under another hold.
+        self.limit_set_aside((batch, site), before.set_aside.saturating_sub(units), units, |_| true).map(|()| leaving)
     }
 
     /// Takes up to `units` out of what staff have collected for a recall. Otherwise those holds would pass to the units that
@@ -95,19 +95,19 @@ impl JournalWriter<'_> {
                 rest -= taken;
             }
         }
-        self.limit_set_aside((batch, site), before, units, may_leave).map(|()| leaving)
+        self.limit_set_aside((batch, site), before.set_aside.saturating_sub(units), units, may_leave).map(|()| leaving)
     }
 
-    /// Assumes that the `units` which leave the stock `before` were set aside, as far as they fit the holds that `may_leave`
-    /// selects. Those holds still block all of their units.
-    fn limit_set_aside(
+    /// Counts at most `remaining` units as set aside, as far as the `units` that leave fit the holds that `may_leave` selects.
+    /// A hold for a recall shrinks, and any other still blocks all of its units.
+    pub(super) fn limit_set_aside(
         &self,
         (batch, site): (&Batch, SiteId),
-        before: LineStock,
+        remaining: u64,
         units: u64,
         may_leave: impl Fn(&StoredHold) -> bool,
     ) -> Result<(), Problem> {
-        let (size, remaining) = (before.contents.size(), before.set_aside.saturating_sub(units));
+        let size = self.stock(batch, site)?.contents.size();
         // A limited hold no longer stands for those that it includes, so they need another pass.
         let mut has_changed = true;
         while std::mem::take(&mut has_changed) {
@@ -117,11 +117,16 @@ impl JournalWriter<'_> {
             for (hold, held) in set_aside.into_iter().filter(|(hold, _)| may_leave(hold)) {
                 // Whole packs do not come from loose units.
                 let lost = excess.min(if units.is_multiple_of(size) { held - held % size } else { held });
-                if lost > 0 {
+                if lost == 0 {
+                    continue;
+                }
+                if hold.leaves_first() && hold.confirmed.is_none() {
+                    self.set_held(batch, site, hold.clone(), held - lost)?;
+                } else {
                     let confirmed = Some(HeldPart::new(site, held - lost, size));
                     StoredHold { confirmed, ..hold.clone() }.save(self.tx, self.booking.member, &batch.product)?;
-                    (excess, has_changed) = (excess - lost, true);
                 }
+                (excess, has_changed) = (excess - lost, true);
             }
         }
         Ok(())

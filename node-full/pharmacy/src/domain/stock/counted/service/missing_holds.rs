@@ -46,11 +46,21 @@ impl JournalWriter<'_> {
 
     /// Limits a line's holds to the `remaining` units of a past entry, and remembers what they lose.
     pub(super) fn displace_holds(&self, batch: &Batch, site: SiteId, remaining: u64) -> Result<(), Problem> {
-        for (hold, held) in self.holds_at(batch, site)?.into_iter().filter(|(_, held)| *held > remaining) {
-            let searched = self.last_number();
-            self.insert_missing(batch, &MissingUnits { hold, units: held - remaining, searched, is_displaced: true })?;
+        let before = self.holds_at(batch, site)?;
+        self.limit_holds(batch, site, remaining)?;
+        // Staff cannot have collected more than there was.
+        let is_collected = |hold: &StoredHold| hold.leaves_first() && hold.held_box().is_none();
+        let taken = self.stock(batch, site)?.units.saturating_sub(remaining);
+        self.limit_set_aside((batch, site), remaining, taken, is_collected)?;
+        let after: BTreeMap<_, _> = self.holds_at(batch, site)?.into_iter().map(|(it, held)| (it.id, held)).collect();
+        for (hold, held) in before {
+            let kept = if is_collected(&hold) { after.get(&hold.id).copied().unwrap_or(0) } else { remaining };
+            if held > kept {
+                let searched = self.last_number();
+                self.insert_missing(batch, &MissingUnits { hold, units: held - kept, searched, is_displaced: true })?;
+            }
         }
-        self.limit_holds(batch, site, remaining)
+        Ok(())
     }
 
     /// Gives `added` units, which have been at a location since `since_ms`, the holds that would have covered them.

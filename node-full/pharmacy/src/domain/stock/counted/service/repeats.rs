@@ -3,14 +3,16 @@
 //! A second delivery or parcel can look the same, so a repeat is booked, with a warning.
 
 use super::{
+    batch::Batch,
     booking::BookedLine,
     corrections::{Correction, Moment},
     delivery_note::fold,
     journal::{self, BATCH_ENTRIES},
-    writer::{self, Booking},
+    writer::{self, Booking, JournalWriter},
 };
 use crate::domain::{
     REPEAT_WINDOW_MS,
+    restrictions::types::HoldReason,
     stock::counted::types::{EntryKind, JournalEntry},
 };
 use medproof_basics::{
@@ -70,16 +72,25 @@ impl Timing {
     }
 }
 
-/// Notes the box or hold that a line names, because equal quantities from two of them are no repeat.
+/// Names the box or hold of a line, because equal quantities from two of them are no repeat. Call it before booking.
+pub(super) fn source(journal: &JournalWriter<'_>, batch: &Batch, line: &BookedLine) -> Result<Source, Problem> {
+    let serial = line.scanned_box.as_ref().map(|pack| pack.serial.as_str().to_owned());
+    let Some(id) = &line.hold else { return Ok(serial) };
+    let named = journal.holds_at(batch, line.site)?.into_iter().find(|(hold, _)| hold.id == *id);
+    // Staff cannot tell two plain quantities apart that are on hold for one reason.
+    let plain =
+        named.filter(|(it, _)| serial.is_none() && it.held_box().is_none() && it.reason != HoldReason::PatientReturn);
+    Ok(Some(plain.map_or_else(|| id.clone(), |(hold, _)| format!("hold {:?}", hold.reason))))
+}
+
+/// Notes the [`source`] of a line's entries.
 pub(super) fn note_source(
     tx: &Transaction<'_>,
     member: MemberId,
     mut numbers: RangeInclusive<u64>,
-    line: &BookedLine,
+    source: Source,
 ) -> NodeResult {
-    let serial = line.scanned_box.as_ref().map(|pack| pack.serial.as_str().to_owned());
-    let Some(source) = line.hold.clone().or(serial) else { return Ok(()) };
-    numbers.try_for_each(|number| SOURCES.insert(tx, &(member, number), &source))
+    source.map_or(Ok(()), |source| numbers.try_for_each(|number| SOURCES.insert(tx, &(member, number), &source)))
 }
 
 /// The facts that an entry shares with its repeat. People change the supplier, order or reason when they type it again.
@@ -200,5 +211,5 @@ fn units(entry: &JournalEntry) -> i64 {
 /// Maximum number of a batch's entries with which a booking is compared.
 const MAX_EARLIER_ENTRIES: usize = 1_000;
 
-/// The ID of the hold or the serial of the box that an entry's line has named.
+/// The [`source`] that an entry's line has named.
 const SOURCES: Table<(MemberId, u64), String> = Table::new("stock-entry-source");
