@@ -5,7 +5,7 @@
 //! its units are certainly gone.
 
 use super::{
-    batch::{Batch, LineStock},
+    batch::Batch,
     writer::{JournalWriter, shortage},
 };
 use crate::domain::restrictions::{
