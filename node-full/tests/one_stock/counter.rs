@@ -210,6 +210,10 @@ async fn a_recall_tells_blocked_from_collected_and_missing() {
         )
         .await;
     staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Recall" })).await;
+    // The counted pack that is missing may be a collected one, until staff confirm that none is on the shelf.
+    assert_eq!(collection().await, json!([[2, 2, 2]]));
+    let lines = json!([{ "code": batch_code(&product, "L1"), "quantity": 1 }]);
+    staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": lines })).await;
     assert_eq!(collection().await, json!([[1, 3, 2]]));
     staff.post("/v1/stocktakes/1/write-off", json!({ "reason": "Not found" })).await;
     assert_eq!(collection().await, json!([[1, 3, 2]]));

@@ -335,9 +335,9 @@ async fn a_count_that_an_earlier_release_approved_is_not_repeated_by_a_correctio
     assert_eq!(staff.amounts().await, "0 500 0 0 500 0");
 }
 
-const COUNT: &str = "/v1/stocktakes/1/count";
+pub(super) const COUNT: &str = "/v1/stocktakes/1/count";
 
-async fn approve(staff: Staff<'_>) {
+pub(super) async fn approve(staff: Staff<'_>) {
     staff.post("/v1/stocktakes/1/approve", json!({ "reason": "Monthly" })).await;
 }
 

@@ -1,7 +1,9 @@
 //! A recall's progress while stock leaves and doses are corrected.
 
 use super::{
-    HOSPITAL, Staff, batch_code, gtin,
+    HOSPITAL, Staff, batch_code,
+    counts::{COUNT, approve},
+    gtin,
     late::as_of_now,
     pack_code,
     prescriptions::{DISPENSE, with},
@@ -11,6 +13,7 @@ use super::{
 };
 use crate::test_node::TestNode;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn removing_collected_stock_leaves_the_rest_uncollected() {
@@ -99,6 +102,90 @@ async fn a_hold_whose_goods_may_have_left_blocks_but_does_not_count_as_collected
             assert_eq!([before, uncollected(staff).await], [on_hand - aside + in_store, in_store], "{case}");
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_whose_goods_may_have_left_before_the_recall_does_not_count_as_collected() {
+    for reason in ["damaged", "recall"] {
+        for route in ["/v1/stock/return", "/v1/stock/write-off", MOVE] {
+            for leaving in [json!([part(2)]), json!([scanned("S1"), scanned("S2")])] {
+                let node = region().await;
+                let staff = ward_with_ten_packs(&node).await;
+                hold_on_ward(staff, reason, &json!([part(5)])).await;
+                staff.post(route, from_ward(route, &leaving)).await;
+                staff.notice(&gtin(1), "A1").await;
+                let expected = ([8, 5, 3], if route == MOVE { 7 } else { 5 });
+                let found = (packs_on_ward(staff).await, uncollected(staff).await);
+                assert_eq!(found, expected, "{reason} {route} {leaving}");
+            }
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn held_packs_that_a_correction_may_have_taken_do_not_count_as_collected() {
+    for is_recalled in [false, true] {
+        for route in [None, Some("/v1/stock/write-off"), Some("/v1/stock/return")] {
+            let node = region().await;
+            let staff = Staff::of(&node, HOSPITAL);
+            let receipt = staff.buy(&gtin(1), 11, "10").await;
+            let removed = staff.post(route.unwrap_or("/v1/stock/write-off"), removal(&gtin(1), 1)).await;
+            staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [part(5)] })).await;
+            if is_recalled {
+                staff.notice(&gtin(1), "A1").await;
+            }
+            if route.is_some() {
+                let entry = &removed["entries"][0]["number"];
+                staff.post("/v1/stock/reverse", json!({ "entry": entry, "quantity": 4, "reason": "Typo" })).await;
+            } else {
+                staff.amend(&receipt, json!({ "quantity": 8 })).await;
+            }
+            if !is_recalled {
+                staff.notice(&gtin(1), "A1").await;
+            }
+            assert_eq!(uncollected(staff).await, 5, "{route:?} {is_recalled}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_move_may_have_taken_the_packs_that_were_on_hold_by_then() {
+    for is_held_first in [false, true] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        let earlier = as_of_now(&node, MOVE);
+        tokio::time::sleep(Duration::from_millis(5)).await;
+        hold_on_ward(staff, "damaged", &json!([part(5)])).await;
+        let late = if is_held_first { as_of_now(&node, MOVE) } else { earlier };
+        staff.post(&late, from_ward(MOVE, &json!([part(2)]))).await;
+        assert_eq!(packs_on_ward(staff).await, [8, 5, if is_held_first { 3 } else { 5 }]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn held_packs_may_be_missing_in_a_count_but_are_never_issued() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    staff.buy(&gtin(1), 10, "10").await;
+    staff.post("/v1/wards", json!({ "name": "ICU" })).await;
+    staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [part(5)] })).await;
+    staff.post("/v1/stocktakes", json!({})).await;
+    staff.post(COUNT, json!({ "batches": [{ "product": gtin(1), "lot": "A1", "quantity": 8 }] })).await;
+    approve(staff).await;
+    staff.post(MOVE, json!({ "to": "ICU", "lines": [part(2)] })).await;
+    staff.notice(&gtin(1), "A1").await;
+    assert_eq!(uncollected(staff).await, 5);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_that_are_collected_before_any_recall_stay_blocked_when_others_leave() {
+    let node = region().await;
+    let staff = ward_with_ten_packs(&node).await;
+    hold_on_ward(staff, "recall", &json!([part(5)])).await;
+    hold_on_ward(staff, "temperature", &json!([part(2)])).await;
+    let route = "/v1/stock/write-off";
+    staff.post(route, from_ward(route, &under_hold(staff, "temperature", 2).await)).await;
+    assert_eq!(packs_on_ward(staff).await, [8, 5, 3]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -175,7 +175,8 @@ pub(crate) fn append_move(
     late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     append_lines(journal, lines, |journal, batch, line| {
-        let units = leaving(journal.stock(batch, line.site)?, line, late)?;
+        let stock = journal.stock(batch, line.site)?;
+        let units = leaving(stock, line, late)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
         }
@@ -183,8 +184,12 @@ pub(crate) fn append_move(
             location::require_known(node, journal.tx, journal.booking.member, to)?;
             tolerate_late(journal, batch, late, require_issuable(node, journal, batch, line))?;
         }
-        // A late move happened before anything was collected where its goods are now.
-        let mut holds = take_held(journal, batch, line, units.unsigned_abs(), late.is_none())?;
+        // A ward gets only free units, and a late move took none that were put on hold since.
+        let may_be_held = to == location::store(node);
+        let mut holds = take_held(journal, batch, line, units.unsigned_abs(), may_be_held && late.is_none())?;
+        if let Some(late) = late.filter(|_| may_be_held && line.hold.is_none()) {
+            journal.doubt_holds((batch, line.site), stock, units.unsigned_abs(), |it| it.time_ms <= late.time_ms)?;
+        }
         let other = |site: SiteId| EntryDetails { other_site: Some(site.0), ..EntryDetails::default() };
         let (from, mut overlapping) = ((batch, line.site), Vec::new());
         let departure = if late.is_none() && stock_holds::total(&holds) >= units.unsigned_abs() {
@@ -277,6 +282,7 @@ fn adjust_with(
             location::require_known(node, journal.tx, booking.member, line.site)?;
         }
         journal.pass_holds((&batch, line.site), stock.units.saturating_add_signed(change))?;
+        journal.doubt_holds((&batch, line.site), stock, change.min(0).unsigned_abs(), |_| true)?;
         journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
         // A surplus lay among the other units, so it shares a hold on all of them.
         journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)?;
@@ -354,19 +360,19 @@ fn leaving(stock: LineStock, line: &BookedLine, late: Option<&LateEntry>) -> Res
     if late.is_some() { line.amount.units(stock.contents) } else { stock.taken(line.amount) }
 }
 
-/// Takes a line's `units` out of the hold that it names, and returns the holds that leave with them. A line of a recalled batch
-/// that names no hold takes collected units, if `may_be_collected`.
+/// Takes a line's `units` out of the hold that it names, and returns the holds that leave with them. A line that names no
+/// hold takes free units, unless they `may_be_held`.
 fn take_held(
     journal: &JournalWriter<'_>,
     batch: &Batch,
     line: &BookedLine,
     units: u64,
-    may_be_collected: bool,
+    may_be_held: bool,
 ) -> Result<Vec<(StoredHold, u64)>, Problem> {
     match &line.hold {
-        Some(id) => journal.take_from_hold(batch, line.site, id, units),
-        None if may_be_collected && line.is_recalled => {
-            journal.take_collected(batch, line.site, units, line.scanned_box.is_some())
+        Some(id) => journal.take_from_hold((batch, line.site), id, units, line.is_recalled),
+        None if may_be_held => {
+            journal.take_unnamed((batch, line.site), units, line.scanned_box.is_some(), line.is_recalled)
         }
         None => Ok(Vec::new()),
     }

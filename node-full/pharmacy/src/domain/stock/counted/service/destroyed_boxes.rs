@@ -94,7 +94,7 @@ impl JournalWriter<'_> {
             for site in batch.sites(self.tx, self.booking.member)? {
                 for (hold, units) in self.holds_at(&batch, site)? {
                     if hold.returned_box.is_some() && hold.held_box().as_ref() == Some(pack) {
-                        let holds = self.take_from_hold(&batch, site, &hold.id, units)?;
+                        let holds = self.take_from_hold((&batch, site), &hold.id, units, false)?;
                         let number = self.append_destroyed((&batch, site), pack, units)?;
                         self.note_returned(&holds, number)?;
                     }

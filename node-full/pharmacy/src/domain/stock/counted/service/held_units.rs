@@ -5,7 +5,7 @@
 //! its units are certainly gone.
 
 use super::{
-    batch::Batch,
+    batch::{Batch, LineStock},
     writer::{JournalWriter, shortage},
 };
 use crate::domain::restrictions::{
@@ -49,10 +49,10 @@ impl JournalWriter<'_> {
     /// those units.
     pub(super) fn take_from_hold(
         &self,
-        batch: &Batch,
-        site: SiteId,
+        (batch, site): (&Batch, SiteId),
         id: &str,
         units: u64,
+        is_recalled: bool,
     ) -> Result<HeldUnits, Problem> {
         let holds = self.holds_at(batch, site)?;
         let named = holds.iter().find(|(hold, held)| hold.id == id && *held >= units).cloned();
@@ -71,23 +71,24 @@ impl JournalWriter<'_> {
             self.set_held(batch, site, hold, staying)?;
         }
         // Staff may have collected these very units under another hold.
-        self.limit_set_aside((batch, site), before.set_aside.saturating_sub(units), units, |_| true).map(|()| leaving)
+        let remaining = before.set_aside.saturating_sub(units);
+        self.limit_set_aside((batch, site), (remaining, units), |_| true, is_recalled).map(|()| leaving)
     }
 
-    /// Takes up to `units` out of what staff have collected for a recall. Otherwise those holds would pass to the units that
-    /// are still on the shelf, and count them as collected. `is_box` means one scanned box, which has no hold of its own.
-    pub(super) fn take_collected(
+    /// Accounts for `units` that leave without naming a hold. A recalled batch takes what staff have collected first, and
+    /// those holds are returned. `is_box` means one scanned box, which has no hold of its own.
+    pub(super) fn take_unnamed(
         &self,
-        batch: &Batch,
-        site: SiteId,
+        (batch, site): (&Batch, SiteId),
         units: u64,
         is_box: bool,
+        is_recalled: bool,
     ) -> Result<HeldUnits, Problem> {
         let may_leave = |hold: &StoredHold| !is_box || hold.held_box().is_none();
         let before = self.stock(batch, site)?;
         let (mut leaving, mut rest) = (Vec::new(), units);
         for (hold, held) in self.holds_at(batch, site)? {
-            if rest > 0 && hold.leaves_first() && may_leave(&hold) {
+            if rest > 0 && is_recalled && hold.leaves_first() && may_leave(&hold) {
                 let taken = held.min(rest);
                 // Other holds on the same units stay, because nobody has said that their goods are leaving.
                 self.set_held(batch, site, hold.clone(), held - taken)?;
@@ -95,17 +96,33 @@ impl JournalWriter<'_> {
                 rest -= taken;
             }
         }
-        self.limit_set_aside((batch, site), before.set_aside.saturating_sub(units), units, may_leave).map(|()| leaving)
+        self.doubt_holds((batch, site), before, units, may_leave).map(|()| leaving)
+    }
+
+    /// Stops counting units as set aside if they may be among the `units` that leave the stock `before`. Otherwise their
+    /// holds would count the units on the shelf as collected.
+    pub(super) fn doubt_holds(
+        &self,
+        line: (&Batch, SiteId),
+        before: LineStock,
+        units: u64,
+        may_leave: impl Fn(&StoredHold) -> bool,
+    ) -> Result<(), Problem> {
+        if units == 0 {
+            return Ok(());
+        }
+        self.limit_set_aside(line, (before.set_aside.saturating_sub(units), units), may_leave, false)
     }
 
     /// Counts at most `remaining` units as set aside, as far as the `units` that leave fit the holds that `may_leave` selects.
-    /// A hold for a recall shrinks, and any other still blocks all of its units.
+    ///
+    /// The holds still block all of their units. Only one for a recall shrinks, if `stays_blocked` without it.
     pub(super) fn limit_set_aside(
         &self,
         (batch, site): (&Batch, SiteId),
-        remaining: u64,
-        units: u64,
+        (remaining, units): (u64, u64),
         may_leave: impl Fn(&StoredHold) -> bool,
+        stays_blocked: bool,
     ) -> Result<(), Problem> {
         let size = self.stock(batch, site)?.contents.size();
         // A limited hold no longer stands for those that it includes, so they need another pass.
@@ -120,7 +137,7 @@ impl JournalWriter<'_> {
                 if lost == 0 {
                     continue;
                 }
-                if hold.leaves_first() && hold.confirmed.is_none() {
+                if stays_blocked && hold.leaves_first() && hold.confirmed.is_none() {
                     self.set_held(batch, site, hold.clone(), held - lost)?;
                 } else {
                     let confirmed = Some(HeldPart::new(site, held - lost, size));

@@ -51,7 +51,7 @@ impl JournalWriter<'_> {
         // Staff cannot have collected more than there was.
         let is_collected = |hold: &StoredHold| hold.leaves_first() && hold.held_box().is_none();
         let taken = self.stock(batch, site)?.units.saturating_sub(remaining);
-        self.limit_set_aside((batch, site), remaining, taken, is_collected)?;
+        self.limit_set_aside((batch, site), (remaining, taken), is_collected, true)?;
         let after: BTreeMap<_, _> = self.holds_at(batch, site)?.into_iter().map(|(it, held)| (it.id, held)).collect();
         for (hold, held) in before {
             let kept = if is_collected(&hold) { after.get(&hold.id).copied().unwrap_or(0) } else { remaining };

@@ -22,6 +22,7 @@ use medproof_basics::{
 use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
 use medproof_platform::api::{names, problem::Problem, warning::Warning};
+use serde_json::json;
 use std::{
     collections::{BTreeMap, BTreeSet},
     ops::RangeInclusive,
@@ -80,7 +81,7 @@ pub(super) fn source(journal: &JournalWriter<'_>, batch: &Batch, line: &BookedLi
     // Staff cannot tell two plain quantities apart that are on hold for one reason.
     let plain =
         named.filter(|(it, _)| serial.is_none() && it.held_box().is_none() && it.reason != HoldReason::PatientReturn);
-    Ok(Some(plain.map_or_else(|| id.clone(), |(hold, _)| format!("hold {:?}", hold.reason))))
+    Ok(Some(plain.map_or_else(|| id.clone(), |(hold, _)| format!("hold {}", json!(hold.reason)))))
 }
 
 /// Notes the [`source`] of a line's entries.

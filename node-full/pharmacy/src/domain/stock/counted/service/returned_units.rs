@@ -140,7 +140,7 @@ impl JournalWriter<'_> {
         let excess = (signed(holds.iter().map(|it| it.2).sum()) - remaining).clamp(0, booked - right);
         let mut rest = excess.unsigned_abs();
         for (_, id, units) in holds.iter().rev().filter(|it| it.0 == site) {
-            self.take_from_hold(batch, site, id, rest.min(*units))?;
+            self.take_from_hold((batch, site), id, rest.min(*units), false)?;
             rest = rest.saturating_sub(*units);
         }
         if rest > 0 {
