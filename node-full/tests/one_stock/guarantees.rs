@@ -181,7 +181,7 @@ async fn check_routes(hospital: Staff<'_>, stock: &Stock, (is_opened, fault): (b
         let (before, alerts) =
             (hospital.units(&stock.product, "on_hand").await, alert_count(hospital, &stock.product).await);
         let Some(response) = try_route(hospital, route, stock, position).await else { continue };
-        let case = format!("{case} {route}: {} {}", response.status, response.text());
+        let case = format!("{case} {route}: {} {} {}", response.status, warnings(&response), response.text());
         let is_accepted = matches!(response.status.as_u16(), 200..=202);
         if fault == Fault::None || (fault, effect) == (Fault::Hold, Effect::Receive) {
             // Several routes book the same quantity, one after the other.
@@ -267,11 +267,16 @@ async fn check(node: &TestNode, arrival: Arrival, (is_opened, fault): (bool, Fau
 async fn check_all(arrival: Arrival) {
     let node = region().await;
     Staff::of(&node, HOSPITAL).post("/v1/wards", json!({ "name": "ICU" })).await;
-    let faults = [Fault::Recall, Fault::Notice, Fault::NoticeUnderOtherCode, Fault::Hold, Fault::Expired];
+    let faults = [Fault::Recall, Fault::Notice, Fault::NoticeUnderOtherCode, Fault::Expired];
     let cases = faults.into_iter().flat_map(|fault| [(false, fault), (true, fault)]);
     join_all(cases.zip(1..).map(|(case, number)| check(&node, arrival, case, number))).await;
+    // These expect receipts without a warning. They come last, because a notice for a nameless code questions its batch
+    // number until the code is linked.
+    join_all(
+        [(false, 9), (true, 10)].map(|(is_opened, number)| check(&node, arrival, (is_opened, Fault::Hold), number)),
+    )
+    .await;
     // The case without a fault shows that each request is valid, so that a refusal has no other cause.
-    // It comes last, because a notice for a nameless code questions its batch number until the code is linked.
     check(&node, arrival, (false, Fault::None), 11).await;
 }
 
