@@ -149,6 +149,26 @@ async fn held_packs_that_a_correction_may_have_taken_do_not_count_as_collected()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_hold_on_a_receipt_that_is_entered_again_or_split_does_not_count_as_collected() {
+    for is_split in [false, true] {
+        let node = region().await;
+        let staff = Staff::of(&node, HOSPITAL);
+        let receipt = staff.buy(&gtin(1), 20, "10").await;
+        staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [part(4)] })).await;
+        if is_split {
+            staff.amend(&receipt, json!({ "quantity": 16, "rest_lot": "B2" })).await;
+        } else {
+            staff.reverse(&receipt).await;
+            staff.buy(&gtin(1), 16, "10").await;
+        }
+        staff.notice(&gtin(1), "A1").await;
+        assert_eq!(uncollected(staff).await, 16, "{is_split}");
+        staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": [part(16)] })).await;
+        assert_eq!(uncollected(staff).await, 0, "{is_split}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_late_move_may_have_taken_the_packs_that_were_on_hold_by_then() {
     for is_held_first in [false, true] {
         let node = region().await;

@@ -282,7 +282,6 @@ fn adjust_with(
             location::require_known(node, journal.tx, booking.member, line.site)?;
         }
         journal.pass_holds((&batch, line.site), stock.units.saturating_add_signed(change))?;
-        journal.doubt_holds((&batch, line.site), stock, change.min(0).unsigned_abs(), |_| true)?;
         journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
         // A surplus lay among the other units, so it shares a hold on all of them.
         journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)?;

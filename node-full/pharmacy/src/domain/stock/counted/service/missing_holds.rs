@@ -44,8 +44,13 @@ impl JournalWriter<'_> {
         self.insert_missing(batch, &MissingUnits { hold, units, searched: 0, is_displaced: false })
     }
 
-    /// Limits a line's holds to the `remaining` units of a past entry, and remembers what they lose.
-    pub(super) fn displace_holds(&self, batch: &Batch, site: SiteId, remaining: u64) -> Result<(), Problem> {
+    /// Limits a line's holds to the `remaining` units of a past entry of `kind`, and remembers what they lose.
+    pub(super) fn displace_holds(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        kind: EntryKind,
+        remaining: u64,
+    ) -> Result<(), Problem> {
         let before = self.holds_at(batch, site)?;
         self.limit_holds(batch, site, remaining)?;
         // Staff cannot have collected more than there was.
@@ -57,6 +62,8 @@ impl JournalWriter<'_> {
             let kept = if is_collected(&hold) { after.get(&hold.id).copied().unwrap_or(0) } else { remaining };
             if held > kept {
                 let searched = self.last_number();
+                // The units that take their place may be others, unless a dose was only booked by mistake.
+                let hold = if kind == EntryKind::Dispense { hold } else { hold.unconfirmed() };
                 self.insert_missing(batch, &MissingUnits { hold, units: held - kept, searched, is_displaced: true })?;
             }
         }

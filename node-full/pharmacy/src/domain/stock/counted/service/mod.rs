@@ -12,6 +12,7 @@ mod booking;
 pub(crate) mod box_contents;
 mod box_lines;
 pub(crate) mod box_units;
+mod corrected_holds;
 pub(crate) mod corrections;
 pub(crate) mod delivery_note;
 pub mod destroyed_boxes;

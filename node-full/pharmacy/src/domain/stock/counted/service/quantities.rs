@@ -34,7 +34,6 @@ impl JournalWriter<'_> {
         let (other, moved) = wrong_move.unwrap_or((site, 0));
         let reason = details.reason.clone();
         self.amend_move(batch, [other, site], (original, -moved), reason.as_deref())?;
-        let before = self.stock(batch, site)?;
         let mut number = 0;
         let added = self.correct((batch, site), correction, |journal| {
             // A move must name its hold, which goes with it.
@@ -48,11 +47,6 @@ impl JournalWriter<'_> {
             }
             Ok(())
         })?;
-        // A correction names no hold, except that of a patient's return.
-        if is_booked && kind != EntryKind::PatientReturn {
-            let taken = before.units.saturating_sub(self.stock(batch, site)?.units);
-            self.doubt_holds((batch, site), before, taken, |_| true)?;
-        }
         self.amend_move(batch, [site, other], (original, moved), reason.as_deref())?;
         // Returned units are not those that a past entry took from a hold.
         let cover = if kind == EntryKind::PatientReturn { Self::extend_holds } else { Self::restore_holds };

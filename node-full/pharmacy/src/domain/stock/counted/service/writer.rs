@@ -2,6 +2,7 @@
 
 use super::{
     batch::{Batch, LineStock, signed},
+    corrected_holds::WatchedLines,
     journal,
     journal::{BALANCES, BATCH_ENTRIES, ENTRIES, HEADS, Head, OPENED, RECEIVED, REQUESTS},
 };
@@ -53,6 +54,7 @@ pub(crate) struct JournalWriter<'a> {
     pub(crate) now: UnixMillis,
     head: Head,
     entries: Vec<JournalEntry>,
+    watched: WatchedLines,
 }
 
 /// Runs [`append_once`] in a transaction of its own.
@@ -83,8 +85,10 @@ pub(crate) fn append_once(
     let start = Head::read(tx, booking.member)?;
     let view = node.view();
     let (index, now) = (LedgerIndex::new(&view), node.clock().now());
-    let mut writer = JournalWriter { tx, index, booking, now, head: start, entries: Vec::new() };
+    let mut writer =
+        JournalWriter { tx, index, booking, now, head: start, entries: Vec::new(), watched: WatchedLines::default() };
     build(&mut writer)?;
+    writer.watched.doubt_holds(&writer, &writer.entries)?;
     if !writer.entries.is_empty() {
         HEADS.insert(tx, &booking.member, &writer.head)?;
         if booking.request != Digest::ZERO {
@@ -170,7 +174,7 @@ impl JournalWriter<'_> {
         change: i64,
         details: EntryDetails,
     ) -> Result<u64, Problem> {
-        self.displace_holds(batch, site, self.stock(batch, site)?.units.saturating_add_signed(change))?;
+        self.displace_holds((batch, site), kind, self.stock(batch, site)?.units.saturating_add_signed(change))?;
         // Holds that may overlap can still add up to more than is left.
         self.append_entry(kind, (batch, site), change, details, false)
     }
@@ -223,6 +227,7 @@ impl JournalWriter<'_> {
             let units = (change, signed(after.contents.size()));
             statement::note_entry(self.tx, batch.key(member), (order, number), units, kind == EntryKind::Receipt)?;
         }
+        self.watched.watch(&entry, batch, before);
         self.entries.push(JournalEntry { hash: to_hex(&self.head.hash.0), ..entry });
         Ok(number)
     }
