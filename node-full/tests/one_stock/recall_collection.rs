@@ -6,7 +6,7 @@ use super::{
     gtin,
     late::as_of_now,
     pack_code,
-    prescriptions::{DISPENSE, with},
+    prescriptions::{DISPENSE, packs, request, with},
     region,
     removals::removal,
     units, warnings,
@@ -165,6 +165,40 @@ async fn a_hold_on_a_receipt_that_is_entered_again_or_split_does_not_count_as_co
         assert_eq!(uncollected(staff).await, 16, "{is_split}");
         staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": [part(16)] })).await;
         assert_eq!(uncollected(staff).await, 0, "{is_split}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_that_join_a_hold_on_everything_do_not_count_as_collected() {
+    for holds in [&[("damaged", 4)][..], &[("damaged", 1), ("quality", 4)]] {
+        for way in ["receipt", "late receipt", "write-off", "dose", "count"] {
+            let node = region().await;
+            let staff = Staff::of(&node, HOSPITAL);
+            let late = as_of_now(&node, "/v1/stock/receive");
+            let receipt = staff.buy(&gtin(1), if matches!(way, "write-off" | "dose") { 10 } else { 4 }, "10").await;
+            let mistake = match way {
+                "write-off" => staff.post("/v1/stock/write-off", removal(&gtin(1), 6)).await,
+                "dose" => staff.post(DISPENSE, request(&staff.patient().await, &gtin(1), packs(6))).await,
+                _ => Value::Null,
+            };
+            for (reason, packs) in holds {
+                staff.post("/v1/stock/holds", json!({ "reason": reason, "lines": [part(*packs)] })).await;
+            }
+            match way {
+                "receipt" => staff.amend(&receipt, json!({ "quantity": 10 })).await,
+                "late receipt" => staff.post(&late, json!({ "lines": [part(6)] })).await,
+                "write-off" => {
+                    let entry = &mistake["entries"][0]["number"];
+                    staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Typo" })).await
+                }
+                "dose" => staff.post("/v1/dispensings/undo", json!({ "dispensing": mistake["id"] })).await,
+                _ => staff.post(&staff.count_packs(&gtin(1), 10).await, json!({ "reason": "Monthly" })).await,
+            };
+            staff.notice(&gtin(1), "A1").await;
+            assert_eq!(uncollected(staff).await, 6, "{way} {holds:?}");
+            staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": [part(6)] })).await;
+            assert_eq!(uncollected(staff).await, 0, "{way} {holds:?}");
+        }
     }
 }
 

@@ -239,10 +239,15 @@ impl JournalWriter<'_> {
     }
 
     /// Adds `units` to the holds that have covered the whole location since `since_ms`, because the units never left it.
+    /// Nobody has set them aside.
     pub(super) fn extend_holds(&self, batch: &Batch, site: SiteId, units: u64, since_ms: u64) -> Result<(), Problem> {
-        let holds = self.holds_at(batch, site)?.into_iter();
-        let mut later = holds.filter(|(hold, _)| hold.covered_all && hold.time_ms >= since_ms);
-        later.try_for_each(|(hold, held)| self.set_held(batch, site, hold, held + units))
+        let set_aside = self.stock(batch, site)?.set_aside;
+        let grows = |hold: &StoredHold| units > 0 && hold.covered_all && hold.time_ms >= since_ms;
+        for (hold, held) in self.holds_at(batch, site)?.into_iter().filter(|(hold, _)| grows(hold)) {
+            self.set_held(batch, site, hold, held + units)?;
+        }
+        // A quantity of one fits every hold, whole packs or not.
+        self.limit_set_aside((batch, site), (set_aside, 1), grows, false)
     }
 
     pub(super) fn holds_at(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {

@@ -193,7 +193,9 @@ impl WrongBatch<'_> {
         let held =
             if before.free() == 0 { moved.unsigned_abs() } else { taken.unsigned_abs().saturating_sub(before.free()) };
         for (hold, own) in holds {
-            let (hold, units) = if own >= before.units { (hold, held) } else { (hold.unconfirmed(), held.min(own)) };
+            let covers_all = own >= before.units;
+            let units = if covers_all { held } else { held.min(own) };
+            let hold = if covers_all && units <= own { hold } else { hold.unconfirmed() };
             journal.copy_hold((self.right, site), &hold, units)?;
         }
         (first..=journal.last_number()).try_for_each(|number| journal.mark(number, entry, (false, self.reason)))?;
