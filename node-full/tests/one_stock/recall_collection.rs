@@ -174,7 +174,7 @@ async fn packs_that_join_a_hold_on_everything_do_not_count_as_collected() {
         for way in ["receipt", "late receipt", "write-off", "dose", "count"] {
             let node = region().await;
             let staff = Staff::of(&node, HOSPITAL);
-            let late = as_of_now(&node, "/v1/stock/receive");
+            let late = as_of_now(&node, "/v1/goods-in");
             let receipt = staff.buy(&gtin(1), if matches!(way, "write-off" | "dose") { 10 } else { 4 }, "10").await;
             let mistake = match way {
                 "write-off" => staff.post("/v1/stock/write-off", removal(&gtin(1), 6)).await,
@@ -199,6 +199,27 @@ async fn packs_that_join_a_hold_on_everything_do_not_count_as_collected() {
             staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": [part(6)] })).await;
             assert_eq!(uncollected(staff).await, 0, "{way} {holds:?}");
         }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_second_reason_may_be_about_the_same_packs() {
+    for (first, reason, second, set_aside) in [
+        (part(5), "quality", part(5), 5),
+        (part(2), "quality", part(5), 5),
+        (part(5), "quality", scanned("S1"), 5),
+        (scanned("S1"), "quality", part(3), 3),
+        (scanned("S1"), "quality", scanned("S2"), 2),
+        (part(5), "quality", part(10), 10),
+        (part(5), "damaged", part(2), 7),
+        (part(5), "recall", part(2), 7),
+    ] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        hold_on_ward(staff, "damaged", &json!([first])).await;
+        hold_on_ward(staff, reason, &json!([second])).await;
+        staff.notice(&gtin(1), "A1").await;
+        assert_eq!(uncollected(staff).await, 10 - set_aside, "{first} {reason} {second}");
     }
 }
 
@@ -316,7 +337,7 @@ async fn holds_that_exceed_the_stock_move_to_the_store_and_still_cover_it() {
         staff.post(&late, json!({ "patient": patient, "code": code, "quantity": units(10), "location": "ICU" })).await;
         for (reason, packs) in order {
             staff.post(MOVE, from_ward(MOVE, &under_hold(staff, reason, packs).await)).await;
-            assert_eq!(uncollected(staff).await, 0, "{order:?}");
+            assert_eq!(uncollected(staff).await == 0, other == "recall", "{order:?}");
         }
         let balances = staff.get("/v1/stock/counted").await["balances"].take();
         assert_eq!((balances.as_array().unwrap().len(), &balances[0]["held"]["value"]), (1, &json!(90)));

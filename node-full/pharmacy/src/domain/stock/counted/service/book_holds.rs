@@ -195,7 +195,9 @@ fn place_line(
             &batch.product,
         )?;
     } else if packs.is_some() || line.loose_units.is_some() {
-        journal.hold(&batch, site, stock.taken(amount)?.unsigned_abs(), StoredHold { pack, ..new_hold()? })?;
+        let units = stock.taken(amount)?.unsigned_abs();
+        let hold = journal.doubt_overlap((&batch, site), units, StoredHold { pack, ..new_hold()? })?;
+        journal.hold(&batch, site, units, hold)?;
     } else if stock.units > 0 {
         journal.hold(&batch, site, stock.units, new_hold()?)?;
     } else {

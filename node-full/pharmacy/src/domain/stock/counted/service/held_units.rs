@@ -45,6 +45,26 @@ impl JournalWriter<'_> {
         self.set_held(batch, site, StoredHold { lot: Some(batch.lot.as_str().to_owned()), ..hold }, units)
     }
 
+    /// Limits what a new `hold` on `units` sets aside, because staff may be giving held units a second reason. Collecting for
+    /// a recall says that the units come off the shelf.
+    pub(super) fn doubt_overlap(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        units: u64,
+        hold: StoredHold,
+    ) -> Result<StoredHold, Problem> {
+        let stock = self.stock(batch, site)?;
+        if hold.reason == HoldReason::Recall || units == stock.units {
+            return Ok(hold);
+        }
+        let (holds, size) = (self.holds_at(batch, site)?, stock.contents.size());
+        let may_overlap =
+            |other: &StoredHold| other.reason != hold.reason && (hold.pack.is_none() || other.held_box().is_none());
+        let overlap: u64 = stock_holds::set_aside(&holds, size).filter(|(it, _)| may_overlap(it)).map(|it| it.1).sum();
+        let confirmed = (overlap > 0).then(|| HeldPart::new(site, units.saturating_sub(overlap), size));
+        Ok(StoredHold { confirmed, ..hold })
+    }
+
     /// Takes `units` out of the hold `id`, because they are leaving their location. Returns every hold that may be on
     /// those units.
     pub(super) fn take_from_hold(
