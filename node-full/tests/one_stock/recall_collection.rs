@@ -224,6 +224,48 @@ async fn a_second_reason_may_be_about_the_same_packs() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_hold_on_a_location_without_a_quantity_collects_only_for_a_recall() {
+    for (reason, expected) in [("quality", 10), ("recall", 0)] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        hold_on_ward(staff, reason, &json!([{ "code": batch_code(&gtin(1), "A1") }])).await;
+        staff.notice(&gtin(1), "A1").await;
+        assert_eq!(uncollected(staff).await, expected, "{reason}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_on_everything_does_not_collect_packs_in_place_of_those_that_had_left() {
+    for route in [DISPENSE, MOVE] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        let late = as_of_now(&node, route);
+        tokio::time::sleep(Duration::from_millis(5)).await;
+        hold_on_ward(staff, "quality", &json!([part(10)])).await;
+        if route == MOVE {
+            staff.post(&late, from_ward(MOVE, &under_hold(staff, "quality", 3).await)).await;
+        } else {
+            staff.receive(json!([with(part(3), "location", "ICU")])).await;
+            let dose = request(&staff.patient().await, &gtin(1), packs(3));
+            staff.post(&late, with(with(dose, "lot", "A1"), "location", "ICU")).await;
+        }
+        staff.notice(&gtin(1), "A1").await;
+        assert_eq!(uncollected(staff).await, 3, "{route}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lowered_receipt_leaves_nothing_to_collect_if_everything_was_set_aside() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let receipt = staff.buy(&gtin(1), 10, "10").await;
+    staff.post("/v1/stock/holds", json!({ "reason": "damaged", "lines": [part(10)] })).await;
+    staff.amend(&receipt, json!({ "quantity": 7 })).await;
+    staff.notice(&gtin(1), "A1").await;
+    assert_eq!(uncollected(staff).await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_late_move_may_have_taken_the_packs_that_were_on_hold_by_then() {
     for is_held_first in [false, true] {
         let node = region().await;

@@ -199,7 +199,14 @@ fn place_line(
         let hold = journal.doubt_overlap((&batch, site), units, StoredHold { pack, ..new_hold()? })?;
         journal.hold(&batch, site, units, hold)?;
     } else if stock.units > 0 {
-        journal.hold(&batch, site, stock.units, new_hold()?)?;
+        // Without a quantity, staff block a location. They have neither counted nor moved what is there.
+        let hold = new_hold()?;
+        journal.hold(
+            &batch,
+            site,
+            stock.units,
+            if hold.reason == HoldReason::Recall { hold } else { hold.unconfirmed() },
+        )?;
     } else {
         return Err(invalid::parameter("location").because("invalid.nothing-here"));
     }

@@ -175,7 +175,7 @@ pub(crate) fn append_move(
     late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     append_lines(journal, lines, |journal, batch, line| {
-        let stock = journal.stock(batch, line.site)?;
+        let stock = journal.stock_before(batch, line.site)?;
         let units = leaving(stock, line, late)?;
         if line.site == to {
             return Err(invalid::parameter("to").because("invalid.same-location"));
@@ -208,6 +208,10 @@ pub(crate) fn append_move(
         }
         journal.carry_recount(batch, [line.site, to])?;
         holds.extend(overlapping);
+        // Nobody has set aside the units that had left before their hold was placed.
+        for (hold, _) in holds.iter_mut().filter(|(hold, _)| late.is_some_and(|late| late.time_ms < hold.time_ms)) {
+            *hold = hold.clone().unconfirmed();
+        }
         journal.carry_holds(batch, to, holds)?;
         journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
     })
@@ -385,7 +389,7 @@ fn remove(
     late: Option<&LateEntry>,
 ) -> Result<(), Problem> {
     append_lines(journal, lines, |journal, batch, line| {
-        let stock = journal.stock(batch, line.site)?;
+        let stock = journal.stock_before(batch, line.site)?;
         let units = leaving(stock, line, late)?;
         let faulty = |holds: &[(StoredHold, u64)]| {
             holds.iter().filter(|(hold, _)| hold.reason.is_fault()).map(|(_, units)| units).sum::<u64>()

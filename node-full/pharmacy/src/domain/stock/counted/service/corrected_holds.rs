@@ -8,7 +8,7 @@ use super::{
     writer::JournalWriter,
 };
 use crate::domain::stock::counted::types::{EntryKind, JournalEntry};
-use medproof_platform::api::problem::Problem;
+use medproof_platform::api::{names::product_text, problem::Problem};
 use medproof_rules::body::SiteId;
 use std::collections::BTreeMap;
 
@@ -20,38 +20,52 @@ pub(super) struct WatchedLines(BTreeMap<LineKey, (Batch, LineStock)>);
 type LineKey = (String, String, u64);
 
 impl WatchedLines {
-    /// Notes the stock `before` an entry, unless its line is noted already.
-    pub(super) fn watch(&mut self, entry: &JournalEntry, batch: &Batch, before: LineStock) {
-        if before.set_aside > 0 {
-            self.0.entry(key(entry)).or_insert_with(|| (batch.clone(), before));
+    /// Notes a line's stock, unless it is noted already.
+    pub(super) fn watch(&mut self, (batch, site): (&Batch, SiteId), stock: LineStock) {
+        if stock.set_aside > 0 {
+            let key = (product_text(&batch.product), batch.lot.as_str().to_owned(), site.0);
+            self.0.entry(key).or_insert_with(|| (batch.clone(), stock));
         }
     }
 
     /// Applies [`JournalWriter::doubt_holds`] to what the booking's `entries` have taken by counts and corrections.
     pub(super) fn doubt_holds(&self, journal: &JournalWriter<'_>, entries: &[JournalEntry]) -> Result<(), Problem> {
-        let mut changes = BTreeMap::<LineKey, i64>::new();
+        let mut changes = BTreeMap::<LineKey, Changes>::new();
         for entry in entries.iter().filter(|it| it.details.serial.is_none() && self.0.contains_key(&key(it))) {
+            let correction = Correction::of_entry(journal.tx, journal.booking.member, entry.number)?;
             let names_no_hold = match entry.kind {
                 EntryKind::Receipt | EntryKind::Adjustment => true,
                 EntryKind::WriteOff | EntryKind::SupplierReturn => {
-                    Correction::root(journal.tx, journal.booking.member, entry.number)? < entry.number
+                    correction.is_some_and(|it| it.original < entry.number)
                 }
                 EntryKind::Move | EntryKind::Dispense | EntryKind::Undo | EntryKind::PatientReturn => false,
             };
-            *changes.entry(key(entry)).or_default() += entry.units.filter(|_| names_no_hold).map_or(0, |it| it.change);
+            let (sums, change) = (changes.entry(key(entry)).or_default(), entry.units.map_or(0, |it| it.change));
+            sums.unnamed += if names_no_hold { change } else { 0 };
+            sums.past += if names_no_hold || correction.is_some() { change } else { 0 };
         }
         for (key, (batch, before)) in &self.0 {
             let site = SiteId(key.2);
             let after = journal.stock(batch, site)?;
             // A corrected pack size changes the units, but not the packs.
-            if after.contents.size() == before.contents.size() {
-                let taken = changes.get(key).map_or(0, |change| change.min(&0).unsigned_abs());
-                let taken = taken.min(before.units.saturating_sub(after.units));
-                journal.doubt_holds((batch, site), *before, taken, |_| true)?;
+            if let Some(sums) = changes.get(key).filter(|_| after.contents.size() == before.contents.size()) {
+                let taken = |change: i64| change.min(0).unsigned_abs().min(before.units.saturating_sub(after.units));
+                journal.doubt_holds((batch, site), *before, taken(sums.unnamed), |_| true)?;
+                // A hold on everything has its size from the books, which had too much.
+                journal.doubt_holds((batch, site), *before, taken(sums.past), |hold| hold.covered_all)?;
             }
         }
         Ok(())
     }
+}
+
+/// The net changes of one line in a booking, in base units.
+#[derive(Default)]
+struct Changes {
+    /// The changes that may be about held units.
+    unnamed: i64,
+    /// Those, and all others that are late or corrected.
+    past: i64,
 }
 
 fn key(entry: &JournalEntry) -> LineKey {

@@ -124,6 +124,13 @@ impl JournalWriter<'_> {
         Ok(batch.stock(self.tx, &self.index, self.booking.member, site)?)
     }
 
+    /// Like [`Self::stock`], for a line whose units or holds are about to shrink. [`WatchedLines`] compares with the first.
+    pub(super) fn stock_before(&mut self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
+        let stock = self.stock(batch, site)?;
+        self.watched.watch((batch, site), stock);
+        Ok(stock)
+    }
+
     /// Lists the batches of a medicine that have entries, also those that are used up.
     pub(crate) fn counted_batches(&self, product: &ProductCode) -> Result<Vec<Batch>, Problem> {
         let member = self.booking.member;
@@ -174,7 +181,8 @@ impl JournalWriter<'_> {
         change: i64,
         details: EntryDetails,
     ) -> Result<u64, Problem> {
-        self.displace_holds((batch, site), kind, self.stock(batch, site)?.units.saturating_add_signed(change))?;
+        let remaining = self.stock_before(batch, site)?.units.saturating_add_signed(change);
+        self.displace_holds((batch, site), kind, remaining)?;
         // Holds that may overlap can still add up to more than is left.
         self.append_entry(kind, (batch, site), change, details, false)
     }
@@ -188,7 +196,7 @@ impl JournalWriter<'_> {
         details: EntryDetails,
         needs_free: bool,
     ) -> Result<u64, Problem> {
-        let before = self.stock(batch, site)?;
+        let before = self.stock_before(batch, site)?;
         let units =
             before.units.checked_add_signed(change).ok_or_else(|| shortage(batch, before, change.unsigned_abs()))?;
         let after = LineStock { units, ..before };
@@ -227,7 +235,6 @@ impl JournalWriter<'_> {
             let units = (change, signed(after.contents.size()));
             statement::note_entry(self.tx, batch.key(member), (order, number), units, kind == EntryKind::Receipt)?;
         }
-        self.watched.watch(&entry, batch, before);
         self.entries.push(JournalEntry { hash: to_hex(&self.head.hash.0), ..entry });
         Ok(number)
     }

@@ -171,7 +171,7 @@ impl WrongBatch<'_> {
         let is_counted = journal.count_after(self.right, site, original)?.is_some();
         // A count that left out the unknown batch has booked all that remained of it as a loss.
         let lost = journal.take_loss((self.wrong, site), original, units - used..=units)?;
-        let before = journal.stock(self.wrong, site)?;
+        let before = journal.stock_before(self.wrong, site)?;
         let taken = if is_counted || lost > 0 { 0 } else { units.min(signed(before.units)) };
         let moved = if is_counted { 0 } else { taken + lost };
         let shortfalls = take_shortfalls(journal, (self.right, site), original, moved)?;
