@@ -5,34 +5,30 @@
 use super::{
     batch::{Batch, LineStock},
     corrections::Correction,
-    writer::JournalWriter,
+    writer::{JournalWriter, LineKey},
 };
 use crate::domain::stock::counted::types::{EntryKind, JournalEntry};
 use medproof_platform::api::{names::product_text, problem::Problem};
 use medproof_rules::body::SiteId;
 use std::collections::BTreeMap;
 
-/// The lines of one booking that had units set aside, each with its stock at that time.
-#[derive(Default)]
-pub(super) struct WatchedLines(BTreeMap<LineKey, (Batch, LineStock)>);
-
-/// A product code, a batch number and a location.
-type LineKey = (String, String, u64);
-
-impl WatchedLines {
-    /// Notes a line's stock, unless it is noted already.
-    pub(super) fn watch(&mut self, (batch, site): (&Batch, SiteId), stock: LineStock) {
+impl JournalWriter<'_> {
+    /// Like [`Self::stock`], for a line whose units or holds are about to shrink. Notes the first result for
+    /// [`Self::doubt_corrected_holds`].
+    pub(super) fn stock_before(&mut self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
+        let stock = self.stock(batch, site)?;
         if stock.set_aside > 0 {
             let key = (product_text(&batch.product), batch.lot.as_str().to_owned(), site.0);
-            self.0.entry(key).or_insert_with(|| (batch.clone(), stock));
+            self.watched.entry(key).or_insert_with(|| (batch.clone(), stock));
         }
+        Ok(stock)
     }
 
-    /// Applies [`JournalWriter::doubt_holds`] to what the booking's `entries` have taken by counts and corrections.
-    pub(super) fn doubt_holds(&self, journal: &JournalWriter<'_>, entries: &[JournalEntry]) -> Result<(), Problem> {
+    /// Applies [`Self::doubt_holds`] to what the booking's `entries` have taken by counts and corrections.
+    pub(super) fn doubt_corrected_holds(&self, entries: &[JournalEntry]) -> Result<(), Problem> {
         let mut changes = BTreeMap::<LineKey, Changes>::new();
-        for entry in entries.iter().filter(|it| it.details.serial.is_none() && self.0.contains_key(&key(it))) {
-            let correction = Correction::of_entry(journal.tx, journal.booking.member, entry.number)?;
+        for entry in entries.iter().filter(|it| it.details.serial.is_none() && self.watched.contains_key(&key(it))) {
+            let correction = Correction::of_entry(self.tx, self.booking.member, entry.number)?;
             let names_no_hold = match entry.kind {
                 EntryKind::Receipt | EntryKind::Adjustment => true,
                 EntryKind::WriteOff | EntryKind::SupplierReturn => {
@@ -44,15 +40,15 @@ impl WatchedLines {
             sums.unnamed += if names_no_hold { change } else { 0 };
             sums.past += if names_no_hold || correction.is_some() { change } else { 0 };
         }
-        for (key, (batch, before)) in &self.0 {
+        for (key, (batch, before)) in &self.watched {
             let site = SiteId(key.2);
-            let after = journal.stock(batch, site)?;
+            let after = self.stock(batch, site)?;
             // A corrected pack size changes the units, but not the packs.
             if let Some(sums) = changes.get(key).filter(|_| after.contents.size() == before.contents.size()) {
                 let taken = |change: i64| change.min(0).unsigned_abs().min(before.units.saturating_sub(after.units));
-                journal.doubt_holds((batch, site), *before, taken(sums.unnamed), |_| true)?;
+                self.doubt_holds((batch, site), *before, taken(sums.unnamed), |_| true)?;
                 // A hold on everything has its size from the books, which had too much.
-                journal.doubt_holds((batch, site), *before, taken(sums.past), |hold| hold.covered_all)?;
+                self.doubt_holds((batch, site), *before, taken(sums.past), |hold| hold.covered_all)?;
             }
         }
         Ok(())

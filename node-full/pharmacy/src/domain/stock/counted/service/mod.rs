@@ -37,6 +37,7 @@ pub(crate) mod reversal;
 pub mod sales;
 pub(crate) mod scan;
 pub(crate) mod scanned_boxes;
+mod set_aside;
 pub(crate) mod surplus;
 pub(crate) mod surplus_boxes;
 pub(crate) mod suspect_boxes;

@@ -2,7 +2,6 @@
 
 use super::{
     batch::{Batch, LineStock, signed},
-    corrected_holds::WatchedLines,
     journal,
     journal::{BALANCES, BATCH_ENTRIES, ENTRIES, HEADS, Head, OPENED, RECEIVED, REQUESTS},
 };
@@ -33,6 +32,7 @@ use medproof_platform::{
 };
 use medproof_rules::body::SiteId;
 use serde_json::json;
+use std::collections::BTreeMap;
 
 /// The origin of a booking.
 #[derive(Clone, Copy, Debug)]
@@ -54,8 +54,12 @@ pub(crate) struct JournalWriter<'a> {
     pub(crate) now: UnixMillis,
     head: Head,
     entries: Vec<JournalEntry>,
-    watched: WatchedLines,
+    /// The lines that had units set aside before this booking changed them, each with its stock at that time.
+    pub(super) watched: BTreeMap<LineKey, (Batch, LineStock)>,
 }
+
+/// A product code, a batch number and a location.
+pub(super) type LineKey = (String, String, u64);
 
 /// Runs [`append_once`] in a transaction of its own.
 pub(crate) fn commit(
@@ -86,9 +90,9 @@ pub(crate) fn append_once(
     let view = node.view();
     let (index, now) = (LedgerIndex::new(&view), node.clock().now());
     let mut writer =
-        JournalWriter { tx, index, booking, now, head: start, entries: Vec::new(), watched: WatchedLines::default() };
+        JournalWriter { tx, index, booking, now, head: start, entries: Vec::new(), watched: BTreeMap::new() };
     build(&mut writer)?;
-    writer.watched.doubt_holds(&writer, &writer.entries)?;
+    writer.doubt_corrected_holds(&writer.entries)?;
     if !writer.entries.is_empty() {
         HEADS.insert(tx, &booking.member, &writer.head)?;
         if booking.request != Digest::ZERO {
@@ -122,13 +126,6 @@ impl JournalWriter<'_> {
     /// Returns the stock at a location, including the entries appended so far.
     pub(crate) fn stock(&self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
         Ok(batch.stock(self.tx, &self.index, self.booking.member, site)?)
-    }
-
-    /// Like [`Self::stock`], for a line whose units or holds are about to shrink. [`WatchedLines`] compares with the first.
-    pub(super) fn stock_before(&mut self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
-        let stock = self.stock(batch, site)?;
-        self.watched.watch((batch, site), stock);
-        Ok(stock)
     }
 
     /// Lists the batches of a medicine that have entries, also those that are used up.
