@@ -362,11 +362,12 @@ async fn removing_from_a_hold_on_everything_leaves_the_shelf_uncollected() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn holds_that_exceed_the_stock_move_to_the_store_and_still_cover_it() {
-    for order in [
-        [("damaged", 2), ("recall", 7)],
-        [("recall", 7), ("damaged", 2)],
-        [("damaged", 2), ("quality", 7)],
-        [("quality", 8), ("damaged", 1)],
+    for (order, to_collect) in [
+        ([("damaged", 2), ("recall", 7)], [0, 0]),
+        ([("recall", 7), ("damaged", 2)], [0, 0]),
+        ([("damaged", 2), ("quality", 7)], [1, 1]),
+        // The eight packs may include the damaged two, so only six count as collected.
+        ([("quality", 8), ("damaged", 1)], [3, 3]),
     ] {
         let (other, _) = order.into_iter().find(|(reason, _)| *reason != "damaged").unwrap();
         let node = region().await;
@@ -377,10 +378,12 @@ async fn holds_that_exceed_the_stock_move_to_the_store_and_still_cover_it() {
         hold_on_ward(staff, other, &json!([part(8)])).await;
         let (patient, code) = (staff.patient().await, batch_code(&gtin(1), "A1"));
         staff.post(&late, json!({ "patient": patient, "code": code, "quantity": units(10), "location": "ICU" })).await;
+        let mut found = Vec::new();
         for (reason, packs) in order {
             staff.post(MOVE, from_ward(MOVE, &under_hold(staff, reason, packs).await)).await;
-            assert_eq!(uncollected(staff).await == 0, other == "recall", "{order:?}");
+            found.push(uncollected(staff).await);
         }
+        assert_eq!(found, to_collect, "{order:?}");
         let balances = staff.get("/v1/stock/counted").await["balances"].take();
         assert_eq!((balances.as_array().unwrap().len(), &balances[0]["held"]["value"]), (1, &json!(90)));
     }
