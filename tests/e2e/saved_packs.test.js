@@ -219,7 +219,10 @@ test("a pallet of 1,000 packs in one go", { timeout: 120_000 }, async () => {
   await page.locator("#way-several").click();
   await page.locator('button[type="submit"]').click();
   await expect(page.locator("#codes-error")).toHaveText(/Enter at least one code/, { useInnerText: true });
-  await page.locator("#codes").fill([...packs, scan].join("\n"));
+  // Paste the list. `fill` would lay out the field again after each line, which takes quadratic time.
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.evaluate((text) => navigator.clipboard.writeText(text), [...packs, scan].join("\n"));
+  await page.locator("#codes").press("ControlOrMeta+v");
   await page.locator(`#purpose-${purpose}`).check();
   const begin = Date.now();
   await page.locator('button[type="submit"]').click();
