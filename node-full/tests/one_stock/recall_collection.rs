@@ -410,6 +410,20 @@ async fn moving_holds_that_exceed_the_stock_lists_no_pack_twice() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_pack_that_moves_with_several_holds_is_collected_once() {
+    let node = region().await;
+    let staff = ward_with_ten_packs(&node).await;
+    for (reason, packs) in [("temperature", 10), ("recall", 3), ("damaged", 7)] {
+        hold_on_ward(staff, reason, &json!([part(packs)])).await;
+    }
+    staff.receive(json!([part(5)])).await;
+    staff.post(MOVE, from_ward(MOVE, &under_hold(staff, "temperature", 1).await)).await;
+    staff.post("/v1/stock/holds", json!({ "reason": "temperature", "lines": [part(6)] })).await;
+    let store = staff.get("/v1/stock/counted?location=Store").await["balances"][0].take();
+    assert_eq!(store["set_aside"]["value"], 10);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_recall_names_a_mixed_batch_while_that_has_stock() {
     let node = region().await;
     let staff = Staff::of(&node, HOSPITAL);

@@ -212,7 +212,7 @@ pub(crate) fn append_move(
         for (hold, _) in holds.iter_mut().filter(|(hold, _)| late.is_some_and(|late| late.time_ms < hold.time_ms)) {
             *hold = hold.clone().unconfirmed();
         }
-        journal.carry_holds(batch, to, holds)?;
+        journal.carry_holds((batch, to), holds, units.unsigned_abs())?;
         journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
     })
 }

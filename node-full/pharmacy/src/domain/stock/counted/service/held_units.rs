@@ -124,8 +124,14 @@ impl JournalWriter<'_> {
         self.limit_holds(batch, site, 0).map(|()| holds)
     }
 
-    /// Places the holds from [`Self::take_from_hold`] at the units' new location.
-    pub(super) fn carry_holds(&self, batch: &Batch, site: SiteId, holds: HeldUnits) -> Result<(), Problem> {
+    /// Places the holds from [`Self::take_from_hold`] at the new location of the `arrived` units.
+    pub(super) fn carry_holds(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        holds: HeldUnits,
+        arrived: u64,
+    ) -> Result<(), Problem> {
+        let max_set_aside = self.stock(batch, site)?.set_aside + arrived;
         let mut new_ids = BTreeMap::new();
         for (hold, _) in &holds {
             new_ids.insert(hold.id.clone(), self.new_hold(hold.reason)?.id);
@@ -140,7 +146,9 @@ impl JournalWriter<'_> {
                 units,
             )?;
         }
-        Ok(())
+        // Several holds come along if any of them may be on the units, but each unit is set aside only once.
+        let is_carried = |hold: &StoredHold| new_ids.values().any(|id| *id == hold.id);
+        self.limit_set_aside((batch, site), (max_set_aside, 1), is_carried, false)
     }
 
     /// Moves a hold to another batch, as far as that has units. Returns their number.

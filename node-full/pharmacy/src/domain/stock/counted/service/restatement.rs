@@ -93,7 +93,7 @@ impl JournalWriter<'_> {
             for (_, held) in holds.iter_mut().filter(|_| new_size.is_some()) {
                 *held = if *held >= before { after } else { resized(signed(*held), sizes).unsigned_abs().min(after) };
             }
-            self.carry_holds(right, site, holds)?;
+            self.carry_holds((right, site), holds, after)?;
         }
         Ok(restated)
     }
