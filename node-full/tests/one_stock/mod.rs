@@ -2,6 +2,7 @@
 
 mod box_model;
 mod boxes;
+mod collection_model;
 mod controlled;
 mod corrections;
 mod count_model;
