@@ -4,6 +4,7 @@ use super::{
     HOSPITAL, Staff, batch_code, gtin,
     late::as_of_now,
     prescriptions::{DISPENSE, packs, request, with},
+    recall_collection::{MOVE, part, uncollected},
     region,
 };
 use crate::{
@@ -15,7 +16,6 @@ use std::{collections::BTreeSet, time::Duration};
 
 const LOCATIONS: [&str; 2] = ["Store", "ICU"];
 const HOLDS: &str = "/v1/stock/holds";
-const MOVE: &str = "/v1/stock/move";
 const WRITE_OFF: &str = "/v1/stock/write-off";
 
 /// The packs that are really at each location, whatever the books say.
@@ -79,7 +79,7 @@ impl Pharmacy<'_> {
         let holds = Vec::from_iter(holds.as_array().unwrap().iter().filter(|it| it["site"] == site));
         let named = holds.get(self.rng.below(holds.len() as u64 + 1) as usize);
         let packs = self.some_packs(self.on_shelf[at] + self.set_aside[at]);
-        let lines = [named.map_or_else(|| line(packs), |hold| with(line(packs), "hold", hold["id"].clone()))];
+        let lines = [named.map_or_else(|| part(packs), |hold| with(part(packs), "hold", hold["id"].clone()))];
         let (body, kinds) = if route == MOVE {
             (json!({ "from": "ICU", "lines": lines }), ["move", "move under a hold"])
         } else {
@@ -111,7 +111,7 @@ impl Pharmacy<'_> {
         if entered == arrived {
             return;
         }
-        let receipt = self.staff.receive(json!([line(entered)])).await;
+        let receipt = self.staff.receive(json!([part(entered)])).await;
         self.on_shelf[0] += arrived;
         self.steps.push(("wrong receipt", 0, entered));
         self.hold(0).await;
@@ -126,7 +126,7 @@ impl Pharmacy<'_> {
     /// Writes off packs that stay on the shelf, places a hold, and then reverses the write-off.
     async fn mistype_write_off(&mut self, at: usize) {
         let packs = self.some_packs(self.on_shelf[at]);
-        let body = json!({ "location": LOCATIONS[at], "reason": "Unfit", "lines": [line(packs)] });
+        let body = json!({ "location": LOCATIONS[at], "reason": "Unfit", "lines": [part(packs)] });
         let response = self.staff.send(WRITE_OFF, &body).await;
         if response.status.is_success() {
             self.steps.push(("wrong write-off", at, packs));
@@ -161,10 +161,6 @@ impl Pharmacy<'_> {
         ["on_hand", "set_aside"].map(|name| balance[name]["value"].as_u64().unwrap_or(0) / 10)
     }
 
-    async fn uncollected(&self) -> u64 {
-        self.staff.progress(&gtin(1), "A1").await["collection"]["uncollected"].as_u64().unwrap()
-    }
-
     async fn check(&self, is_recalled: bool) {
         for at in 0..2 {
             let [on_hand, set_aside] = self.booked(at).await;
@@ -172,7 +168,7 @@ impl Pharmacy<'_> {
             assert!(set_aside <= self.set_aside[at], "{set_aside} set aside at {at} after {:?}", self.steps);
         }
         if is_recalled {
-            assert!(self.uncollected().await >= self.on_shelf.iter().sum(), "{:?}", self.steps);
+            assert!(uncollected(self.staff).await >= self.on_shelf.iter().sum(), "{:?}", self.steps);
         }
     }
 
@@ -185,16 +181,12 @@ impl Pharmacy<'_> {
                 assert!(response.status.is_success(), "at {at} after {:?}: {}", self.steps, response.text());
             }
         }
-        assert_eq!(self.uncollected().await, 0, "{:?}", self.steps);
+        assert_eq!(uncollected(self.staff).await, 0, "{:?}", self.steps);
     }
 }
 
-fn line(packs: u64) -> Value {
-    json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs })
-}
-
 fn hold(reason: &str, at: usize, packs: u64) -> Value {
-    json!({ "reason": reason, "lines": [with(line(packs), "location", LOCATIONS[at])] })
+    json!({ "reason": reason, "lines": [with(part(packs), "location", LOCATIONS[at])] })
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -206,7 +198,7 @@ async fn no_sequence_of_holds_and_mistakes_counts_a_pack_on_a_shelf_as_collected
         let staff = Staff::of(&node, HOSPITAL);
         staff.buy(&gtin(1), 24, "10").await;
         staff.post("/v1/wards", json!({ "name": "ICU" })).await;
-        staff.post(MOVE, json!({ "to": "ICU", "lines": [line(12)] })).await;
+        staff.post(MOVE, json!({ "to": "ICU", "lines": [part(12)] })).await;
         let recall_step = 2 + rng.below(8);
         let mut pharmacy =
             Pharmacy { node: &node, staff, rng: &mut rng, on_shelf: [12; 2], set_aside: [0; 2], steps: Vec::new() };

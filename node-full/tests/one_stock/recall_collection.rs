@@ -477,7 +477,7 @@ async fn ward_hold(staff: Staff<'_>, reason: &str) -> Option<Value> {
     holds.as_array().unwrap().iter().find(|it| it["reason"] == reason && it["site"] == ward).cloned()
 }
 
-fn part(packs: u64) -> Value {
+pub(super) fn part(packs: u64) -> Value {
     json!({ "code": batch_code(&gtin(1), "A1"), "quantity": packs })
 }
 
@@ -512,8 +512,8 @@ async fn packs_on_ward(staff: Staff<'_>) -> [u64; 3] {
     ["on_hand", "held", "set_aside"].map(|name| balance[name]["value"].as_u64().unwrap() / 10)
 }
 
-async fn uncollected(staff: Staff<'_>) -> u64 {
+pub(super) async fn uncollected(staff: Staff<'_>) -> u64 {
     staff.progress(&gtin(1), "A1").await["collection"]["uncollected"].as_u64().unwrap()
 }
 
-const MOVE: &str = "/v1/stock/move";
+pub(super) const MOVE: &str = "/v1/stock/move";
