@@ -104,6 +104,27 @@ test("a pack that is removed while all are checked stays removed", { timeout: 60
   await page.context().close();
 });
 
+test("removing a pack leaves the open menu and the focus of another card alone", { timeout: 60_000 }, async () => {
+  const page = await visit(browser, node.url);
+  const { expired, recalled } = node.demo.outcomes;
+  await keep(page, expired.scan, "holder");
+  await keep(page, recalled.scan, "holder");
+  await home(page);
+  await page.locator("#way-cabinet").click();
+  await page.locator(".packs > li").nth(1).waitFor();
+  // Open the next card's menu before the removal is stored.
+  await page.locator(".packs").evaluate(({ children: [removed, next] }) => {
+    removed.querySelector("button.remove").click();
+    next.querySelector("button.more").focus();
+    next.querySelector("button.more").click();
+  });
+  await page.getByText("Removed from My medicines").waitFor();
+  await expect(page.locator(".packs > li")).toHaveCount(1);
+  await expect(page.locator("button.remove")).toBeVisible();
+  await expect(page.locator("button.more")).toBeFocused();
+  await page.context().close();
+});
+
 test("a device without room keeps the pack without its proof, and says so", { timeout: 60_000 }, async () => {
   const page = await visit(browser, node.url);
   await page.evaluate(() => {

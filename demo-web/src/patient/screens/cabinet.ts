@@ -23,14 +23,15 @@ export async function cabinet(app: App): Promise<Shown> {
   const told = element("p", { class: "told", role: "status", tabindex: "-1" });
   const asOf = element("p", { class: "printed" });
   const changed = (what: string, { id }: Pack) => void loadSaved(app).then((saved) => {
-    fillList(saved, true);
+    const card = () => [...list.children].find((item) => item.getAttribute("data-id") === id);
+    // Rebuild this card only: the person may be using another one by now.
+    card()?.replaceWith(...saved.filter(({ pack }) => pack.id === id).map((one) => keptCard(app, one, changed)));
+    fillList(saved);
     told.textContent = what;
-    // What had the focus is gone.
-    const card = list.children[saved.findIndex(({ pack }) => pack.id === id)];
-    (card?.querySelector("h2") ?? told).focus();
+    if (!list.contains(document.activeElement)) (card()?.querySelector("h2") ?? told).focus();
     app.news.dispatchEvent(new Event("renewed"));
   });
-  const fillList = (kept: Saved[], isForced = false) => {
+  const fillList = (kept: Saved[]) => {
     const box = newsBox(app, kept, button(text.newsSeen, "plain", () => void see(app, kept), "news-seen"));
     // Unchanged news is not read out again, and its button keeps the focus.
     if (box.map(({ textContent }) => textContent).join("") !== news.textContent) news.replaceChildren(...box);
@@ -39,8 +40,8 @@ export async function cabinet(app: App): Promise<Shown> {
     asOf.textContent = moment(app.language, BigInt(Date.now()));
     const cards = kept.map((saved) => keptCard(app, saved, changed));
     const isSameOrder = cards.every((card, index) => card.querySelector("h2")?.isEqualNode(list.children[index]?.querySelector("h2") ?? null) && card.dataset["id"] === list.children[index]?.getAttribute("data-id"));
-    if (isForced || !(isSameOrder || isInUse(list))) list.replaceChildren(...cards);
-    else updateInPlace(list, cards);
+    if (isSameOrder || isInUse(list)) updateInPlace(list, cards);
+    else list.replaceChildren(...cards);
   };
   void recheck(app);
   const kept = await loadSaved(app);
