@@ -410,17 +410,64 @@ async fn moving_holds_that_exceed_the_stock_lists_no_pack_twice() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_pack_that_moves_with_several_holds_is_collected_once() {
-    let node = region().await;
-    let staff = ward_with_ten_packs(&node).await;
-    for (reason, packs) in [("temperature", 10), ("recall", 3), ("damaged", 7)] {
-        hold_on_ward(staff, reason, &json!([part(packs)])).await;
+async fn a_hold_that_may_have_moved_along_sets_aside_only_the_packs_that_cannot_have_stayed() {
+    for (holds, moved, in_store) in [
+        (&[("damaged", 3)][..], 7, 0),
+        (&[("damaged", 3)], 9, 2),
+        (&[("damaged", 3)], 10, 3),
+        (&[("recall", 3), ("damaged", 7)], 1, 0),
+        (&[("recall", 10)], 4, 4),
+    ] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        for (reason, packs) in holds.iter().chain(&[("temperature", 10)]) {
+            hold_on_ward(staff, reason, &json!([part(*packs)])).await;
+        }
+        staff.post(MOVE, from_ward(MOVE, &under_hold(staff, "temperature", moved).await)).await;
+        let store = staff.get("/v1/stock/counted?location=Store").await["balances"][0].take();
+        assert_eq!(store["set_aside"]["value"], in_store * 10, "{holds:?} {moved}");
     }
-    staff.receive(json!([part(5)])).await;
-    staff.post(MOVE, from_ward(MOVE, &under_hold(staff, "temperature", 1).await)).await;
-    staff.post("/v1/stock/holds", json!({ "reason": "temperature", "lines": [part(6)] })).await;
-    let store = staff.get("/v1/stock/counted?location=Store").await["balances"][0].take();
-    assert_eq!(store["set_aside"]["value"], 10);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_release_leaves_no_hold_collected_whose_packs_may_have_left() {
+    let route = "/v1/stock/write-off";
+    // The packs under the hold that is released, those written off, and whether they name it.
+    for (held, removed, is_named) in [(5, 0, false), (10, 0, false), (5, 3, false), (10, 3, false), (10, 3, true)] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        let mut holds = [("quality", held), ("recall", 3)];
+        holds.rotate_left(usize::from(held == 10));
+        for (reason, packs) in holds {
+            hold_on_ward(staff, reason, &json!([part(packs)])).await;
+        }
+        if removed > 0 {
+            let lines = if is_named { under_hold(staff, "quality", removed).await } else { json!([part(removed)]) };
+            staff.post(route, from_ward(route, &lines)).await;
+        }
+        let id = ward_hold(staff, "quality").await.unwrap()["id"].take();
+        staff.post(&format!("/v1/stock/holds/{}/release", id.as_str().unwrap()), json!({ "reason": "Fit" })).await;
+        staff.notice(&gtin(1), "A1").await;
+        // The three collected packs are still there, or they are the ones that were written off.
+        assert_eq!(uncollected(staff).await, 7, "{held} {removed} {is_named}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hold_that_outgrows_the_one_around_it_blocks_all_of_its_packs() {
+    let node = region().await;
+    let staff = Staff::of(&node, HOSPITAL);
+    let receipt = staff.buy(&gtin(1), 15, "10").await;
+    let everything = [json!({ "code": batch_code(&gtin(1), "A1"), "location": "Store" })];
+    staff.post("/v1/stock/holds", json!({ "reason": "temperature", "lines": everything })).await;
+    staff.amend(&receipt, json!({ "quantity": 12 })).await;
+    staff.post("/v1/stock/holds", json!({ "reason": "quality", "lines": everything })).await;
+    let entry = staff.post("/v1/stock/write-off", removal(&gtin(1), 2)).await["entries"][0]["number"].take();
+    staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Typo" })).await;
+    assert_eq!(staff.get("/v1/stock/counted").await["balances"][0]["held"]["value"], 120);
+    staff.notice(&gtin(1), "A1").await;
+    staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": [part(5), part(7)] })).await;
+    assert_eq!(uncollected(staff).await, 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

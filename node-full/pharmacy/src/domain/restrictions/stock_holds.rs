@@ -19,7 +19,7 @@ use medproof_core::{
 use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::SiteId;
 use serde::{Deserialize, Serialize};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 /// A hold in force.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -33,6 +33,9 @@ pub struct StoredHold {
     /// The most that is known to be off the shelf, if that may be less than `part`.
     #[serde(default)]
     pub(crate) confirmed: Option<HeldPart>,
+    /// The last time at which it lost units that may have been another hold's.
+    #[serde(default)]
+    pub(crate) shared_loss_ms: Option<u64>,
     /// The product code and the serial of the counted box that was scanned for it.
     #[serde(default)]
     pub(crate) pack: Option<(String, String)>,
@@ -91,6 +94,7 @@ impl StoredHold {
             lot: None,
             part: None,
             confirmed: None,
+            shared_loss_ms: None,
             pack: None,
             returned_box: None,
             includes: Vec::new(),
@@ -127,6 +131,11 @@ impl StoredHold {
     /// Returns true if the node places such holds by itself, so that nobody has touched the shelf.
     const fn is_automatic(&self) -> bool {
         matches!(self.reason, HoldReason::Temperature | HoldReason::Contract)
+    }
+
+    /// Returns true if all of its units are known to be off the shelf, also those of the holds that it includes.
+    pub(crate) const fn is_certain(&self) -> bool {
+        !self.is_automatic() && self.confirmed.is_none()
     }
 
     /// Adds or replaces the hold.
@@ -200,18 +209,34 @@ pub(crate) fn at_site(
     Ok(parts.map(|(hold, part)| (hold, part.units(pack_size))).collect())
 }
 
-/// Sums the units of holds at one location. A hold that another includes adds nothing.
+/// Sums the units of holds at one location. A hold that another includes adds nothing, unless it has outgrown that one.
 pub(crate) fn total(holds: &[(StoredHold, u64)]) -> u64 {
     let included: HashSet<_> = holds.iter().flat_map(|(hold, _)| &hold.includes).collect();
-    holds.iter().filter(|(hold, _)| !included.contains(&hold.id)).map(|(_, units)| units).sum()
+    let sizes: HashMap<_, _> = holds.iter().map(|(hold, units)| (&hold.id, *units)).collect();
+    let outermost = holds.iter().filter(|(hold, _)| !included.contains(&hold.id));
+    outermost.map(|(hold, units)| hold.includes.iter().filter_map(|id| sizes.get(id)).fold(units, Ord::max)).sum()
 }
 
 /// Lists the holds at one location with their units that are known to be off the shelf. No unit counts twice.
 pub(crate) fn set_aside(holds: &[(StoredHold, u64)], pack_size: u64) -> impl Iterator<Item = (&StoredHold, u64)> {
-    let certain = holds.iter().filter(|(hold, _)| !hold.is_automatic() && hold.confirmed.is_none());
+    let certain = holds.iter().filter(|(hold, _)| hold.is_certain());
     let included: HashSet<_> = certain.flat_map(|(hold, _)| &hold.includes).collect();
     let outermost = holds.iter().filter(move |(hold, _)| !included.contains(&hold.id));
     outermost.map(move |(hold, held)| (hold, hold.set_aside(*held, pack_size)))
+}
+
+/// Stops counting the holds as set aside that shared a loss with the `released` one. Its units are back on the shelf, and
+/// theirs may be the ones that have left.
+pub(crate) fn doubt_after_release(
+    tx: &Transaction<'_>,
+    (member, product): (MemberId, &ProductCode),
+    released: &StoredHold,
+) -> Result {
+    let Some(loss_ms) = released.shared_loss_ms else { return Ok(()) };
+    let site = |hold: &StoredHold| hold.part.map(|part| part.site);
+    let mut holds = HOLDS.under(tx, &(member, product.clone())).values().collect::<Result<Vec<_>>>()?;
+    holds.retain(|hold| hold.lot == released.lot && site(hold) == site(released) && hold.time_ms <= loss_ms);
+    holds.into_iter().try_for_each(|hold| hold.unconfirmed().save(tx, member, product))
 }
 
 /// Returns the name under which a hold remembers a counted box.

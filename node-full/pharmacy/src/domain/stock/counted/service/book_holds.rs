@@ -124,6 +124,7 @@ pub(crate) fn release_where(
             super::returned_boxes::release(tx, &LedgerIndex::new(&node.view()), (member, product), hold)?;
             note("stock-release", product, hold.lot.as_deref());
             hold.clone().release(tx, (member, product), (&caller.subject, reason.as_deref()), node.clock().now())?;
+            stock_holds::doubt_after_release(tx, (member, product), hold)?;
         }
         Ok(holds.len())
     })?;

@@ -58,16 +58,24 @@ impl JournalWriter<'_> {
         let named = holds.iter().find(|(hold, held)| hold.id == id && *held >= units).cloned();
         let (named, total) = named.ok_or_else(|| invalid::value("hold", id, "invalid.hold"))?;
         let before = self.stock(batch, site)?;
+        let size = before.contents.size();
         let mut leaving = Vec::new();
         for (hold, held) in holds {
+            let mut copy = hold.clone();
             let staying = if hold.id == named.id || hold.includes.contains(&named.id) {
                 held.saturating_sub(units)
             } else if named.includes.contains(&hold.id) {
-                held.min(total - units)
+                // Its units may leave or stay, so it blocks both. The copy sets aside only those that cannot have stayed.
+                let staying = held.min(total.max(held) - units);
+                let moved = hold.set_aside(held, size).saturating_sub(staying);
+                if moved < held.min(units) {
+                    copy.confirmed = Some(HeldPart::new(site, moved, size));
+                }
+                staying
             } else {
                 continue;
             };
-            leaving.push((hold.clone(), held.min(units)));
+            leaving.push((copy, held.min(units)));
             self.set_held(batch, site, hold, staying)?;
         }
         // Staff may have collected these very units under another hold.
@@ -139,10 +147,12 @@ impl JournalWriter<'_> {
         for (hold, units) in holds {
             let includes = hold.includes.iter().filter_map(|id| new_ids.get(id).cloned()).collect();
             let id = new_ids.get(&hold.id).cloned().unwrap_or_default();
+            let (lot, shared_loss_ms) =
+                (Some(batch.lot.as_str().into()), hold.shared_loss_ms.filter(|_| new_ids.len() > 1));
             self.set_held(
                 batch,
                 site,
-                StoredHold { id, lot: Some(batch.lot.as_str().into()), includes, covered_all: false, ..hold },
+                StoredHold { id, lot, includes, covered_all: false, shared_loss_ms, ..hold },
                 units,
             )?;
         }
@@ -213,12 +223,22 @@ impl JournalWriter<'_> {
         Ok(stock_holds::at_site(self.tx, &batch.key(self.booking.member), site, size)?)
     }
 
-    pub(super) fn set_held(&self, batch: &Batch, site: SiteId, hold: StoredHold, units: u64) -> Result<(), Problem> {
+    pub(super) fn set_held(
+        &self,
+        batch: &Batch,
+        site: SiteId,
+        mut hold: StoredHold,
+        units: u64,
+    ) -> Result<(), Problem> {
         let member = self.booking.member;
         if units == 0 {
             return Ok(hold.release(self.tx, (member, &batch.product), (self.booking.staff, None), self.now)?);
         }
-        let part = Some(HeldPart::new(site, units, self.stock(batch, site)?.contents.size()));
+        let size = self.stock(batch, site)?.contents.size();
+        if hold.is_certain() && !hold.includes.is_empty() && hold.part.is_some_and(|part| part.units(size) > units) {
+            hold.shared_loss_ms = Some(self.now.0);
+        }
+        let part = Some(HeldPart::new(site, units, size));
         Ok(StoredHold { part, ..hold }.save(self.tx, member, &batch.product)?)
     }
 }

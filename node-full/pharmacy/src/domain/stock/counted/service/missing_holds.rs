@@ -72,20 +72,24 @@ impl JournalWriter<'_> {
 
     /// Gives `added` units, which have been at a location since `since_ms`, the holds that would have covered them.
     pub(super) fn restore_holds(&self, batch: &Batch, site: SiteId, added: u64, since_ms: u64) -> Result<(), Problem> {
-        let mut before: BTreeMap<_, _> =
-            self.holds_at(batch, site)?.into_iter().map(|(it, held)| (it.id, (held, added, it.confirmed))).collect();
+        let mut before: BTreeMap<_, _> = self
+            .holds_at(batch, site)?
+            .into_iter()
+            .map(|(it, held)| (it.id, (held, added, it.confirmed, it.shared_loss_ms)))
+            .collect();
         self.extend_holds(batch, site, added, since_ms)?;
         for (key, it) in self.missing(&batch.product)? {
             if !it.is_displaced || key.1 != batch.product || !it.is_from(batch, site) {
                 continue;
             }
-            let (held, room, confirmed) = before.entry(it.hold.id.clone()).or_insert((0, added, None));
+            let (held, room, confirmed, loss_ms) = before.entry(it.hold.id.clone()).or_insert((0, added, None, None));
             let units = it.units.min(*room);
             let is_extended = it.hold.covered_all && it.hold.time_ms >= since_ms;
             *held += units;
             *room -= units;
             if units > 0 {
-                let hold = StoredHold { confirmed: confirmed.or(it.hold.confirmed), ..it.hold.clone() };
+                let (confirmed, shared_loss_ms) = (confirmed.or(it.hold.confirmed), loss_ms.or(it.hold.shared_loss_ms));
+                let hold = StoredHold { confirmed, shared_loss_ms, ..it.hold.clone() };
                 let extra = if is_extended { *room } else { 0 };
                 self.set_held(batch, site, if extra > 0 { hold.unconfirmed() } else { hold }, *held + extra)?;
             }

@@ -67,17 +67,21 @@ impl JournalWriter<'_> {
             let holds = self.holds_at(batch, site)?;
             let set_aside: Vec<_> = stock_holds::set_aside(&holds, size).collect();
             let mut excess = set_aside.iter().map(|(_, held)| held).sum::<u64>().saturating_sub(remaining);
-            for (hold, held) in set_aside.into_iter().filter(|(hold, _)| may_leave(hold)) {
+            let candidates: Vec<_> =
+                set_aside.into_iter().filter(|(hold, held)| *held > 0 && may_leave(hold)).collect();
+            let shared_loss_ms = (candidates.len() > 1).then_some(self.now.0);
+            for (hold, held) in candidates {
                 // Whole packs do not come from loose units.
                 let lost = excess.min(if units.is_multiple_of(size) { held - held % size } else { held });
                 if lost == 0 {
                     continue;
                 }
+                let hold = StoredHold { shared_loss_ms: shared_loss_ms.or(hold.shared_loss_ms), ..hold.clone() };
                 if stays_blocked && hold.leaves_first() && hold.confirmed.is_none() {
-                    self.set_held(batch, site, hold.clone(), held - lost)?;
+                    self.set_held(batch, site, hold, held - lost)?;
                 } else {
                     let confirmed = Some(HeldPart::new(site, held - lost, size));
-                    StoredHold { confirmed, ..hold.clone() }.save(self.tx, self.booking.member, &batch.product)?;
+                    StoredHold { confirmed, ..hold }.save(self.tx, self.booking.member, &batch.product)?;
                 }
                 (excess, has_changed) = (excess - lost, true);
             }
