@@ -26,6 +26,10 @@ fn is_set_aside(pack: &Pack) -> bool {
     pack.iter().any(|reason| reason != "temperature")
 }
 
+fn is_warm(pack: &Pack) -> bool {
+    pack.contains("temperature")
+}
+
 /// The packs that are really at each location, whatever the books say.
 struct Pharmacy<'a> {
     node: &'a TestNode,
@@ -135,11 +139,13 @@ impl Pharmacy<'_> {
         };
         if count > 0 && self.attempt((kinds[usize::from(named.is_some())], at, count), route, body).await {
             let reason = named.and_then(|hold| hold["reason"].as_str()).or(is_recalled.then_some("recall"));
-            let packs = self.take(at, count, |pack| {
+            let mut packs = self.take(at, count, |pack| {
                 let has_reason = reason.is_some_and(|reason| pack.contains(reason));
                 // Of the rest, those that are set aside go first, which is the worst case.
-                (has_reason, !has_reason && is_set_aside(pack))
+                (has_reason, !has_reason && is_set_aside(pack), is_warm(pack))
             });
+            // Staff who name no hold say that the packs are not on hold for temperature.
+            packs.iter_mut().for_each(|pack| pack.retain(|reason| named.is_some() || reason != "temperature"));
             self.packs[0].extend(packs.into_iter().filter(|_| route == MOVE));
         }
     }
@@ -216,6 +222,9 @@ impl Pharmacy<'_> {
             let [on_hand, held, set_aside] = self.booked(at).await;
             let holds = self.holds(at).await;
             assert!(holds.iter().all(|hold| size(hold) <= held), "{held} held at {at} after {:?}", self.steps);
+            let warm = self.packs[at].iter().filter(|pack| is_warm(pack)).count() as u64;
+            let blocked: u64 = holds.iter().filter(|hold| hold["reason"] == "temperature").map(size).sum();
+            assert!(is_recalled || warm <= blocked, "{blocked} of {warm} warm at {at} after {:?}", self.steps);
             assert_eq!(on_hand, self.on_hand(at), "at {at} after {:?}", self.steps);
             assert!(set_aside <= self.set_aside(at), "{set_aside} set aside at {at} after {:?}", self.steps);
         }

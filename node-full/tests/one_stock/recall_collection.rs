@@ -445,8 +445,7 @@ async fn a_release_leaves_no_hold_collected_whose_packs_may_have_left() {
             let lines = if is_named { under_hold(staff, "quality", removed).await } else { json!([part(removed)]) };
             staff.post(route, from_ward(route, &lines)).await;
         }
-        let id = ward_hold(staff, "quality").await.unwrap()["id"].take();
-        staff.post(&format!("/v1/stock/holds/{}/release", id.as_str().unwrap()), json!({ "reason": "Fit" })).await;
+        release(staff, "quality").await;
         staff.notice(&gtin(1), "A1").await;
         // The three collected packs are still there, or they are the ones that were written off.
         assert_eq!(uncollected(staff).await, 7, "{held} {removed} {is_named}");
@@ -468,6 +467,60 @@ async fn a_hold_that_outgrows_the_one_around_it_blocks_all_of_its_packs() {
     staff.notice(&gtin(1), "A1").await;
     staff.post("/v1/stock/holds", json!({ "reason": "recall", "lines": [part(5), part(7)] })).await;
     assert_eq!(uncollected(staff).await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reversed_removal_brings_back_every_reason_for_a_hold() {
+    for route in ["/v1/stock/write-off", "/v1/stock/return"] {
+        for named in [None, Some("damaged"), Some("temperature")] {
+            let node = region().await;
+            let staff = ward_with_ten_packs(&node).await;
+            hold_on_ward(staff, "temperature", &json!([part(10)])).await;
+            hold_on_ward(staff, "damaged", &json!([part(3)])).await;
+            let lines = match named {
+                Some(reason) => under_hold(staff, reason, 3).await,
+                None => json!([part(3)]),
+            };
+            let entry = staff.post(route, from_ward(route, &lines)).await["entries"][0]["number"].take();
+            staff.post("/v1/stock/reverse", json!({ "entry": entry, "quantity": 1, "reason": "Typo" })).await;
+            release(staff, "inspection").await;
+            release(staff, "damaged").await;
+            assert_eq!(packs_on_ward(staff).await, [9, 9, 0], "{route} {named:?}");
+            release(staff, "temperature").await;
+            assert_eq!(packs_on_ward(staff).await, [9, 0, 0], "{route} {named:?}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn holds_on_different_packs_come_back_on_different_packs() {
+    let node = region().await;
+    let staff = ward_with_ten_packs(&node).await;
+    hold_on_ward(staff, "damaged", &json!([scanned("S1"), part(2)])).await;
+    hold_on_ward(staff, "documents", &json!([part(4)])).await;
+    let route = "/v1/stock/write-off";
+    let entry = staff.post(route, from_ward(route, &json!([part(10)]))).await["entries"][0]["number"].take();
+    staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Typo" })).await;
+    release(staff, "inspection").await;
+    assert_eq!(packs_on_ward(staff).await, [10, 7, 0]);
+    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+    assert!(holds.as_array().unwrap().iter().any(|it| it["serial"] == "S1"), "{holds}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn packs_that_may_come_from_a_blocked_shelf_take_its_hold_to_the_store() {
+    for reason in ["temperature", "quality"] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        hold_on_ward(staff, reason, &json!([{ "code": batch_code(&gtin(1), "A1") }])).await;
+        staff.receive(json!([part(5), with(part(5), "location", "ICU")])).await;
+        hold_on_ward(staff, "damaged", &json!([part(3)])).await;
+        staff.post(MOVE, from_ward(MOVE, &under_hold(staff, "damaged", 3).await)).await;
+        let held = async || staff.get("/v1/stock/counted?location=Store").await["balances"][0]["held"]["value"].take();
+        assert_eq!(held().await, 30, "{reason}");
+        release(staff, "damaged").await;
+        assert_eq!(held().await, 30, "{reason}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -510,6 +563,15 @@ async fn a_return_that_is_repeated_from_a_like_hold_warns() {
             let returned = staff.send(route, &from_ward(route, &under_hold(staff, reason, 3).await)).await;
             assert_eq!((returned.status.as_u16(), warnings(&returned)), (201, warning), "{reason}");
         }
+    }
+}
+
+/// Ends every hold for `reason`.
+async fn release(staff: Staff<'_>, reason: &str) {
+    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+    for hold in holds.as_array().unwrap().iter().filter(|it| it["reason"] == reason) {
+        let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
+        staff.post(&path, json!({ "reason": "Fit" })).await;
     }
 }
 

@@ -124,8 +124,17 @@ impl StoredHold {
 
     /// Marks a hold on units that staff have not set aside themselves. A patient's return is never on a shelf.
     pub(crate) fn unconfirmed(self) -> Self {
-        let is_returned = self.reason == HoldReason::PatientReturn || self.returned_box.is_some();
-        if is_returned { self } else { Self { confirmed: Some(HeldPart::NONE), ..self } }
+        if self.is_patient_return() { self } else { Self { confirmed: Some(HeldPart::NONE), ..self } }
+    }
+
+    /// Returns true if a patient has brought its units back.
+    pub(crate) fn is_patient_return(&self) -> bool {
+        self.reason == HoldReason::PatientReturn || self.returned_box.is_some()
+    }
+
+    /// Returns true if it was placed on units where they stood, so that another hold may have been placed among them.
+    pub(crate) fn blocks_shelf(&self) -> bool {
+        (self.covered_all || self.is_automatic()) && self.held_box().is_none()
     }
 
     /// Returns true if the node places such holds by itself, so that nobody has touched the shelf.

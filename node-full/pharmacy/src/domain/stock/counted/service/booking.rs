@@ -207,6 +207,9 @@ pub(crate) fn append_move(
             returned_boxes::note_move(journal.tx, &(journal.booking.member, pack.clone()), to)?;
         }
         journal.carry_recount(batch, [line.site, to])?;
+        for (hold, _) in holds.iter_mut().filter(|(_, held)| *held == units.unsigned_abs()) {
+            hold.includes.extend(overlapping.iter().map(|(it, _)| it.id.clone()));
+        }
         holds.extend(overlapping);
         // Nobody has set aside the units that had left before their hold was placed.
         for (hold, _) in holds.iter_mut().filter(|(hold, _)| late.is_some_and(|late| late.time_ms < hold.time_ms)) {
@@ -394,9 +397,14 @@ fn remove(
         let faulty = |holds: &[(StoredHold, u64)]| {
             holds.iter().filter(|(hold, _)| hold.reason.is_fault()).map(|(_, units)| units).sum::<u64>()
         };
-        let is_all_faulty = late.is_none() && faulty(&journal.holds_at(batch, line.site)?) >= stock.units;
+        let before = journal.holds_at(batch, line.site)?;
+        let is_all_faulty = late.is_none() && faulty(&before) >= stock.units;
         let holds = take_held(journal, batch, line, units.unsigned_abs(), true)?;
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
+        // What a late entry takes without naming a hold is remembered as displaced.
+        if late.is_none() || line.hold.is_some() {
+            journal.note_removed_holds((batch, line.site), before, number)?;
+        }
         if let Some(pack) = line.scanned_box.as_ref().filter(|_| holds.iter().all(|(it, _)| it.returned_box.is_none()))
         {
             returned_boxes::remove(

@@ -18,7 +18,7 @@ use medproof_rules::body::SiteId;
 use std::collections::BTreeMap;
 
 /// Holds, each with a number of base units.
-type HeldUnits = Vec<(StoredHold, u64)>;
+pub(super) type HeldUnits = Vec<(StoredHold, u64)>;
 
 impl JournalWriter<'_> {
     /// Creates a hold with an ID of its own, in the name of the person who books.
@@ -107,7 +107,8 @@ impl JournalWriter<'_> {
         self.doubt_holds((batch, site), before, units, may_leave).map(|()| leaving)
     }
 
-    /// Returns the other holds that may be on `units` which move under the holds `leaving`, because they exceed what stays.
+    /// Returns the other holds that may be on `units` which move under the holds `leaving`. That is so if they exceed what
+    /// stays, or if they have blocked the shelf from which staff may have taken the units.
     pub(super) fn overlapping_holds(
         &self,
         (batch, site): (&Batch, SiteId),
@@ -120,10 +121,12 @@ impl JournalWriter<'_> {
         // The recall blocks them anyway, and a second hold for one reason would only list them twice.
         let adds_reason =
             |hold: &StoredHold| !hold.leaves_first() && leaving.iter().all(|(it, _)| it.reason != hold.reason);
-        let others = staying.into_iter().filter(|(hold, _)| overlap > 0 && adds_reason(hold));
+        let is_from_shelf = leaving.iter().any(|(hold, _)| !hold.is_patient_return());
+        let shared = |hold: &StoredHold| if is_from_shelf && hold.blocks_shelf() { units } else { overlap };
+        let others = staying.into_iter().filter(|(hold, _)| shared(hold) > 0 && adds_reason(hold));
         let confirmed = Some(HeldPart::NONE);
         let copy = |hold: StoredHold| StoredHold { includes: Vec::new(), confirmed, ..hold };
-        Ok(others.map(|(hold, held)| (copy(hold), held.min(overlap))).collect())
+        Ok(others.map(|(hold, held)| (copy(hold.clone()), held.min(shared(&hold)))).collect())
     }
 
     /// Ends all holds at a location, and returns them for [`Self::carry_holds`].
@@ -132,13 +135,13 @@ impl JournalWriter<'_> {
         self.limit_holds(batch, site, 0).map(|()| holds)
     }
 
-    /// Places the holds from [`Self::take_from_hold`] at the new location of the `arrived` units.
+    /// Places the holds from [`Self::take_from_hold`] at the new location of the `arrived` units. Returns their new IDs.
     pub(super) fn carry_holds(
         &self,
         (batch, site): (&Batch, SiteId),
         holds: HeldUnits,
         arrived: u64,
-    ) -> Result<(), Problem> {
+    ) -> Result<Vec<String>, Problem> {
         let max_set_aside = self.stock(batch, site)?.set_aside + arrived;
         let mut new_ids = BTreeMap::new();
         for (hold, _) in &holds {
@@ -158,7 +161,8 @@ impl JournalWriter<'_> {
         }
         // Several holds come along if any of them may be on the units, but each unit is set aside only once.
         let is_carried = |hold: &StoredHold| new_ids.values().any(|id| *id == hold.id);
-        self.limit_set_aside((batch, site), (max_set_aside, 1), is_carried, false)
+        self.limit_set_aside((batch, site), (max_set_aside, 1), is_carried, false)?;
+        Ok(new_ids.into_values().collect())
     }
 
     /// Moves a hold to another batch, as far as that has units. Returns their number.

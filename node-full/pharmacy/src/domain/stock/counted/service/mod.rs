@@ -26,6 +26,7 @@ pub(crate) mod mixes;
 pub mod overview;
 pub(crate) mod pack_counts;
 mod quantities;
+mod removed_holds;
 pub mod repeats;
 mod replacements;
 pub mod requests;
