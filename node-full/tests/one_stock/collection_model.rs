@@ -179,7 +179,8 @@ impl Pharmacy<'_> {
         self.steps.push(("corrected receipt", 0, arrived));
     }
 
-    /// Writes off packs that stay on the shelf, places a hold, and then reverses the write-off.
+    /// Writes off packs that stay on the shelf, places a hold, and then reverses the write-off. The rest of a
+    /// failed refrigerator may be written off in between.
     async fn mistype_write_off(&mut self, at: usize) {
         let packs = self.some_packs(self.on_shelf(at));
         let body = json!({ "location": LOCATIONS[at], "reason": "Unfit", "lines": [part(packs)] });
@@ -187,6 +188,11 @@ impl Pharmacy<'_> {
         if response.status.is_success() {
             self.steps.push(("wrong write-off", at, packs));
             self.hold(at).await;
+            let rest = self.on_hand(at) - packs;
+            let body = json!({ "location": LOCATIONS[at], "reason": "Warm", "lines": [part(rest)] });
+            if self.packs[at].iter().all(is_warm) && self.attempt(("removal", at, rest), WRITE_OFF, body).await {
+                self.take(at, rest, is_set_aside);
+            }
             let entry = &response.json()["entries"][0]["number"];
             self.staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Typo" })).await;
             self.steps.push(("reversal", at, packs));

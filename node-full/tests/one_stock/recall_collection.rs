@@ -493,6 +493,35 @@ async fn a_reversed_removal_brings_back_every_reason_for_a_hold() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn packs_that_were_off_the_books_join_a_temperature_hold_whose_other_packs_have_left() {
+    let write_off = "/v1/stock/write-off";
+    for mistake in [write_off, DISPENSE] {
+        for (route, held) in [(Some(MOVE), 4), (Some(write_off), 4), (None, 0)] {
+            let node = region().await;
+            let staff = ward_with_ten_packs(&node).await;
+            let dose = with(request(&staff.patient().await, &gtin(1), packs(4)), "location", "ICU");
+            let body = if mistake == DISPENSE { dose } else { from_ward(mistake, &json!([part(4)])) };
+            let booked = staff.post(mistake, body).await;
+            hold_on_ward(staff, "temperature", &json!([{ "code": batch_code(&gtin(1), "A1") }])).await;
+            match route {
+                Some(route) => {
+                    drop(staff.post(route, from_ward(route, &under_hold(staff, "temperature", 6).await)).await)
+                }
+                None => release(staff, "temperature").await,
+            }
+            if mistake == DISPENSE {
+                staff.post("/v1/dispensings/undo", json!({ "dispensing": booked["id"] })).await;
+            } else {
+                let entry = &booked["entries"][0]["number"];
+                staff.post("/v1/stock/reverse", json!({ "entry": entry, "reason": "Typo" })).await;
+                release(staff, "inspection").await;
+            }
+            assert_eq!(packs_on_ward(staff).await[1..], [held, 0], "{mistake} {route:?}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn holds_on_different_packs_come_back_on_different_packs() {
     let node = region().await;
     let staff = ward_with_ten_packs(&node).await;

@@ -236,6 +236,8 @@ impl JournalWriter<'_> {
     ) -> Result<(), Problem> {
         let member = self.booking.member;
         if units == 0 {
+            // An empty part tells it from a hold that staff have released.
+            hold.part = Some(HeldPart::new(site, 0, 1));
             return Ok(hold.release(self.tx, (member, &batch.product), (self.booking.staff, None), self.now)?);
         }
         let size = self.stock(batch, site)?.contents.size();
