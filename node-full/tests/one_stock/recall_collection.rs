@@ -522,6 +522,23 @@ async fn packs_that_were_off_the_books_join_a_temperature_hold_whose_other_packs
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_dose_that_is_undone_into_the_store_gets_the_holds_on_everything_of_its_ward() {
+    for (reason, is_moved) in [("quality", false), ("temperature", false), ("temperature", true)] {
+        let node = region().await;
+        let staff = ward_with_ten_packs(&node).await;
+        let dose = with(request(&staff.patient().await, &gtin(1), packs(4)), "location", "ICU");
+        let id = staff.post(DISPENSE, dose).await["id"].take();
+        hold_on_ward(staff, reason, &json!([{ "code": batch_code(&gtin(1), "A1") }])).await;
+        if is_moved {
+            staff.post(MOVE, from_ward(MOVE, &under_hold(staff, reason, 6).await)).await;
+        }
+        staff.receive(json!([part(5)])).await;
+        staff.post("/v1/dispensings/undo", json!({ "dispensing": id, "location": "Store" })).await;
+        assert_eq!(staff.units(&gtin(1), "usable").await, 50, "{reason} {is_moved}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn holds_on_different_packs_come_back_on_different_packs() {
     let node = region().await;
     let staff = ward_with_ten_packs(&node).await;

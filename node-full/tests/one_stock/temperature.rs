@@ -1,6 +1,6 @@
 //! Tests that a refrigerator's log reaches the stock that was in it, of every kind, and the patients who got some.
 
-use super::{Staff, batch_code, gtin, pack_code, prescriptions::with, tablets, trace_code, units};
+use super::{Staff, batch_code, gtin, late::as_of_now, pack_code, prescriptions::with, tablets, trace_code, units};
 use crate::{test_node::TestNode, ward::CASE};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
@@ -141,6 +141,66 @@ async fn packs_are_held_if_they_were_in_the_refrigerator_at_the_time() {
     let qa = pharmacy.node.token_of(MemberId(1), &[StaffRole::Qa], PurposeOfUse::Treat);
     let path = format!("/v1/readings/patients?alert={}", done["alert"].as_str().unwrap());
     assert_eq!(pharmacy.node.call("GET", &path, Some(&qa), "").await.status, 403);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn counted_packs_that_a_mistake_kept_off_the_books_are_held_whenever_it_is_corrected() {
+    let code = batch_code(&gtin(1), "L1");
+    let packs = |quantity: u64| json!([{ "code": code, "quantity": quantity }]);
+    for mistake in
+        ["dose", "dose, undone elsewhere", "receipt", "late receipt", "/v1/stock/write-off", "/v1/stock/return"]
+    {
+        for (log, is_imported_first) in [(WARM, true), (WARM, false), ("5 5 5 5 5 5 5 5", true)] {
+            let pharmacy = Pharmacy::new().await;
+            let staff = pharmacy.staff();
+            let is_dose = mistake.starts_with("dose");
+            let lines =
+                json!([counted(line(&code, "Fridge", 8, 60), if mistake.ends_with("receipt") { 8 } else { 10 })]);
+            let mut wrong = if mistake == "late receipt" {
+                let path = as_of_now(&pharmacy.node, "/v1/goods-in");
+                pharmacy.at(7).post(&path, json!({ "lines": lines })).await
+            } else {
+                staff.receive(lines).await
+            };
+            if is_dose {
+                let dose = json!({ "patient": staff.patient().await, "code": code, "location": "Fridge" });
+                wrong = pharmacy.at(2).post("/v1/dispensings", with(dose, "quantity", units(20))).await;
+            }
+            let moved = if mistake.starts_with('/') { 10 } else { 8 };
+            pharmacy
+                .at(7)
+                .post("/v1/stock/move", json!({ "from": "Fridge", "to": "ICU", "lines": packs(moved) }))
+                .await;
+            if mistake.starts_with('/') {
+                let removal = json!({ "location": "ICU", "reason": "Warm", "lines": packs(10) });
+                wrong = pharmacy.at(8).post(mistake, removal).await;
+            }
+            let import = async |hour| pharmacy.at(hour).post("/v1/readings/import", pharmacy.log(log)).await;
+            if is_imported_first {
+                import(9).await;
+            }
+            match mistake {
+                "dose" => staff.post("/v1/dispensings/undo", json!({ "dispensing": wrong["id"] })).await,
+                "receipt" | "late receipt" => staff.amend(&wrong, json!({ "quantity": 10 })).await,
+                _ if is_dose => {
+                    staff.post("/v1/dispensings/undo", json!({ "dispensing": wrong["id"], "location": "store" })).await
+                }
+                _ => {
+                    let entry = &wrong["entries"][0]["number"];
+                    staff.post("/v1/stock/reverse", json!({ "entry": entry, "quantity": 8, "reason": "Typo" })).await;
+                    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+                    let hold = holds.as_array().unwrap().iter().find(|it| it["reason"] == "inspection").unwrap();
+                    let path = format!("/v1/stock/holds/{}/release", hold["id"].as_str().unwrap());
+                    staff.post(&path, json!({ "reason": "Intact" })).await
+                }
+            };
+            if !is_imported_first {
+                import(10).await;
+            }
+            let usable = if log == WARM { 0 } else { staff.balanced_units(&gtin(1)).await };
+            assert_eq!(staff.units(&gtin(1), "usable").await, usable, "{mistake} {log} {is_imported_first}");
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

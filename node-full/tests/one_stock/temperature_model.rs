@@ -1,7 +1,7 @@
 //! Seeded doses, returns, late papers and corrected boxes around an excursion whose log comes at any time.
 
 use super::{
-    gtin,
+    batch_code, gtin,
     late::as_of_now,
     pack_code,
     prescriptions::{DISPENSE, with},
@@ -49,8 +49,14 @@ async fn the_order_of_entries_changes_neither_the_usable_stock_nor_the_patients(
             let line = with(counted(line(&trace_code(1, serial).1, location, 9, 60), 5), "without_serials", true);
             with(with(line, "lot", lot), "expiry", calendar::expiry_date())
         }));
+        let counted_code = batch_code(&gtin(2), "L4");
+        lines.push(counted(line(&counted_code, "Fridge", 8, 61), 5));
         staff.receive(json!(lines)).await;
-        let mut papers = vec![Paper::Log];
+        // A dose that was never given keeps one counted pack off the books.
+        let dose = json!({ "patient": staff.patient().await, "code": counted_code, "location": "Fridge" });
+        let dose = staff.post(DISPENSE, with(dose, "quantity", units(10))).await["id"].take();
+        let undo = json!({ "dispensing": dose, "location": if rng.below(2) == 0 { "Fridge" } else { "ICU" } });
+        let mut papers = vec![Paper::Log, Paper::Request(format!("{DISPENSE}/undo"), undo)];
         let mut exposed = BTreeSet::new();
         for (step, hour) in [1, 1, 2, 2, 7, 7, 7, 8, 8, 8].into_iter().enumerate() {
             let patient = pharmacy.at(hour).patient().await;
@@ -88,7 +94,8 @@ async fn the_order_of_entries_changes_neither_the_usable_stock_nor_the_patients(
         papers.push(Paper::Request("/v1/packs/correct-batch".into(), json!({ "code": code, "lot": "COLD" })));
         exposed.insert(patient);
 
-        pharmacy.at(9);
+        let rest = json!({ "from": "Fridge", "lines": [{ "code": counted_code, "quantity": 4 }] });
+        pharmacy.at(9).post("/v1/stock/move", rest).await;
         let mut result = Value::Null;
         while !papers.is_empty() {
             match papers.swap_remove(rng.below(papers.len() as u64) as usize) {
@@ -110,6 +117,7 @@ async fn the_order_of_entries_changes_neither_the_usable_stock_nor_the_patients(
         let doubtful = packs.iter().filter(|it| it.is_spoiled).map(|it| it.sound_returns).sum::<i64>();
         let usable = staff.units(&gtin(1), "usable").await;
         assert!((sound..=sound + doubtful).contains(&usable), "seed {seed}: {usable}, {sound}, {doubtful}");
+        assert_eq!(staff.units(&gtin(2), "usable").await, 0, "seed {seed}");
         assert_eq!(staff.verdict(&code, "dispenser").await["overall"], "do-not-use", "seed {seed}");
         exposed_total += exposed.len();
     }

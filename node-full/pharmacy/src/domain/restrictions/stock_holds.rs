@@ -187,24 +187,24 @@ pub(crate) fn was_held(
     }))
 }
 
-/// Reopens, without units, the temperature holds on all of a location that were placed from `since_ms` on, and that ended
-/// only because their units left.
-pub(crate) fn reopen_emptied(
-    tx: &Transaction<'_>,
+/// Lists the temperature holds on all of a location that were placed from `since_ms` on, and that have ended only
+/// because their units left.
+pub(crate) fn emptied(
+    rows: &impl Readable,
     (member, product, lot): &(MemberId, ProductCode, Lot),
     site: SiteId,
     since_ms: u64,
-) -> Result {
-    for (key, ReleasedHold { hold, .. }) in
-        RELEASED.under(tx, &(*member, product.clone())).collect::<Result<Vec<_>>>()?
-    {
+) -> Result<Vec<StoredHold>> {
+    let mut holds = Vec::new();
+    for row in RELEASED.under(rows, &(*member, product.clone())) {
+        let (key, ReleasedHold { hold, .. }) = row?;
         let is_emptied = hold.lot.as_deref() == Some(lot.as_str()) && hold.part == Some(HeldPart::new(site, 0, 1));
         let covers = hold.reason == HoldReason::Temperature && hold.covered_all && hold.time_ms >= since_ms;
-        if is_emptied && covers && !HOLDS.contains(tx, &key)? {
-            hold.save(tx, *member, product)?;
+        if is_emptied && covers && !HOLDS.contains(rows, &key)? {
+            holds.push(hold);
         }
     }
-    Ok(())
+    Ok(holds)
 }
 
 /// Lists the holds on all of one batch.

@@ -10,7 +10,7 @@ use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 
 /// Returns true if a location has been outside a medicine's limits for too long since `since_ms`.
-fn has_excursion(
+pub(crate) fn has_excursion(
     index: &LedgerIndex<'_>,
     location: (MemberId, Location),
     product: &ProductCode,

@@ -150,7 +150,7 @@ fn book(
             time_ms: returned_ms.unwrap_or(journal.now.0),
             ..journal.new_hold(HoldReason::Inspection)?
         };
-        journal.hold_restored((batch, site), (root, restored), hold.unconfirmed())?;
+        journal.hold_restored((batch, site), (root, time_ms), restored, hold.unconfirmed())?;
         journal.reopen_mixes(batch, site, time_ms)?;
     }
     Ok(())

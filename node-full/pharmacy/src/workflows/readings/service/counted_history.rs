@@ -14,11 +14,11 @@ use crate::{
         stock::counted::{
             service::{
                 batch::{Batch, signed},
-                corrections::Moment,
+                corrections::{Correction, Moment},
                 journal::{self, BATCH_ENTRIES},
                 restatement::without_cancelled,
             },
-            types::{EntryKind, JournalEntry},
+            types::{EntryKind, EntryUnits, JournalEntry},
         },
         stock::notes::BATCH_CORRECTED,
     },
@@ -115,11 +115,19 @@ impl<'a> BatchHistory<'a> {
         let anywhere = self.any_stays_until(entry.time_ms);
         let in_pack = entry.details.dispensing.as_ref().and_then(|id| self.returned.get(id));
         let earlier = entry.details.dispensing.as_ref().and_then(|id| self.dispensings.get(id));
-        let earlier = earlier.and_then(|at| self.departures.get_mut(*at)).map(|departure| &mut departure.stock);
+        // The reversal of a removal has its time, so it comes right after it.
+        let is_reversal = matches!(entry.kind, EntryKind::WriteOff | EntryKind::SupplierReturn);
+        let is_its = |last: &&mut Departure| matches!(last.stock.stock, Stock::Departed(ms) if ms == entry.time_ms);
+        let earlier = match earlier {
+            Some(at) => self.departures.get_mut(*at),
+            None if is_reversal => self.departures.last_mut().filter(is_its),
+            None => None,
+        };
+        let earlier = earlier.map(|departure| &mut departure.stock);
         let (past, since_ms) = match (entry.kind, earlier) {
             (EntryKind::Move, _) => (self.moving.clone(), entry.time_ms),
             (
-                EntryKind::Undo | EntryKind::PatientReturn,
+                EntryKind::Undo | EntryKind::PatientReturn | EntryKind::WriteOff | EntryKind::SupplierReturn,
                 Some(Monitored { stock: Stock::Departed(time_ms), goods: Some(goods), stays, .. }),
             ) => {
                 goods.units = goods.units.saturating_sub(units);
@@ -157,6 +165,7 @@ impl<'a> BatchHistory<'a> {
         let fate = match entry.kind {
             EntryKind::Dispense | EntryKind::Receipt if !entry.corrects_receipt() => StockFate::Dispensed,
             EntryKind::SupplierReturn => StockFate::SentOn,
+            EntryKind::WriteOff => StockFate::WrittenOff,
             // A corrected return: the patient has kept these units.
             EntryKind::PatientReturn => {
                 let earlier = entry.details.dispensing.as_ref().and_then(|id| self.dispensings.get(id));
@@ -195,9 +204,21 @@ fn timeline(rows: &impl Readable, (member, batch): (MemberId, &Batch), since_ms:
     let newest_first: Vec<_> =
         booked.take_while(|entry| entry.as_ref().map_or(true, |it| it.time_ms >= since_ms)).collect();
     let mut entries = without_cancelled(rows, member, newest_first.into_iter().rev())?;
+    let mut moves = Vec::new();
     for entry in &mut entries {
+        // The units of a dose that is undone into another location may have stayed where they were until the undo.
+        if entry.kind == EntryKind::Undo {
+            let site = journal::entry(rows, member, Correction::root(rows, member, entry.number)?)?.site;
+            if site != entry.site {
+                let arrival = JournalEntry { kind: EntryKind::Move, ..entry.clone() };
+                let units = arrival.units.map(|units| EntryUnits { change: -units.change, ..units });
+                moves.extend([JournalEntry { site, change: -arrival.change, units, ..arrival.clone() }, arrival]);
+                entry.site = site;
+            }
+        }
         entry.time_ms = Moment::time_of(rows, member, entry)?;
     }
+    entries.append(&mut moves);
     entries.retain(|entry| entry.time_ms >= since_ms);
     entries.sort_by_key(|entry| entry.time_ms);
     Ok(entries)

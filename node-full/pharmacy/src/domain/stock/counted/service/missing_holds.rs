@@ -73,7 +73,10 @@ impl JournalWriter<'_> {
     /// Gives `added` units, which have been at a location since `since_ms`, the holds that would have covered them.
     pub(super) fn restore_holds(&self, batch: &Batch, site: SiteId, added: u64, since_ms: u64) -> Result<(), Problem> {
         if added > 0 {
-            stock_holds::reopen_emptied(self.tx, &batch.key(self.booking.member), site, since_ms)?;
+            // They are reopened without units, and then grow.
+            for hold in stock_holds::emptied(self.tx, &batch.key(self.booking.member), site, since_ms)? {
+                hold.save(self.tx, self.booking.member, &batch.product)?;
+            }
         }
         let mut before: BTreeMap<_, _> = self
             .holds_at(batch, site)?

@@ -21,6 +21,7 @@ pub mod disputed_batches;
 mod held_units;
 pub mod journal;
 pub(crate) mod location;
+mod missed_holds;
 mod missing_holds;
 pub(crate) mod mixes;
 pub mod overview;

@@ -50,11 +50,16 @@ impl JournalWriter<'_> {
         self.amend_move(batch, [site, other], (original, moved), reason.as_deref())?;
         // Returned units are not those that a past entry took from a hold.
         let cover = if kind == EntryKind::PatientReturn { Self::extend_holds } else { Self::restore_holds };
-        cover(self, batch, site, (added - moved).max(0).unsigned_abs(), since_ms)?;
+        let added = (added - moved).max(0).unsigned_abs();
+        cover(self, batch, site, added, since_ms)?;
+        let late_ms = Moment::of_entry(self.tx, self.booking.member, original)?.late_ms;
+        if kind == EntryKind::Receipt && is_booked {
+            self.hold_missed((batch, site), (site, late_ms.unwrap_or(since_ms)), added)?;
+        }
         if kind == EntryKind::Receipt && change < 0 {
             self.note_reduction(batch, number)?;
         }
-        if kind == EntryKind::Receipt && Moment::of_entry(self.tx, self.booking.member, original)?.late_ms.is_some() {
+        if kind == EntryKind::Receipt && late_ms.is_some() {
             self.mix_if_counted((batch, site), original)?;
         }
         Ok(number)

@@ -26,14 +26,21 @@ impl JournalWriter<'_> {
         Ok(REMOVED.set(self.tx, &(self.booking.member, number), (!holds.is_empty()).then_some(&holds))?)
     }
 
-    /// Places `hold` on `units` that come back from the entry `number`, together with the holds that they had then.
+    /// Places `hold` on `units` that come back from the entry `number` of `since_ms`, together with the holds that they had
+    /// then or have missed since.
     pub(crate) fn hold_restored(
         &self,
         (batch, site): (&Batch, SiteId),
-        (number, units): (u64, u64),
+        (number, since_ms): (u64, u64),
+        units: u64,
         hold: StoredHold,
     ) -> Result<(), Problem> {
-        let former = REMOVED.get(self.tx, &(self.booking.member, number))?.unwrap_or_default();
+        let mut former = REMOVED.get(self.tx, &(self.booking.member, number))?.unwrap_or_default();
+        for reason in self.missed_reasons((batch, site), (site, since_ms))? {
+            former.retain(|(it, _)| it.reason != reason);
+            let includes = former.iter().map(|(it, _)| it.id.clone()).collect();
+            former.push((StoredHold { includes, ..self.new_hold(reason)? }, units));
+        }
         // Only `hold` stands for a patient's return, which is known by its time and its box.
         let renew = |it: StoredHold| StoredHold { time_ms: self.now.0, returned_box: None, ..it }.unconfirmed();
         let former = former.into_iter().map(|(it, held)| (renew(it), held.min(units))).collect();

@@ -141,7 +141,9 @@ impl Restocked<'_> {
         if added > 0 {
             writer.reopen_mixes(batch, site, time_ms)?;
         }
-        if added > 0 && spoiled::has_units(writer.tx, &batch.key(writer.booking.member), time_ms)? {
+        if kind == EntryKind::Undo {
+            writer.hold_missed((batch, site), (SiteId(original.site), time_ms), added)?;
+        } else if added > 0 && spoiled::has_units(writer.tx, &batch.key(writer.booking.member), time_ms)? {
             writer.hold(batch, site, added, writer.new_hold(HoldReason::Temperature)?)?;
         }
         Ok(())

@@ -52,6 +52,7 @@ pub(crate) struct JournalWriter<'a> {
     pub(crate) index: LedgerIndex<'a>,
     pub(crate) booking: Booking<'a>,
     pub(crate) now: UnixMillis,
+    pub(super) store: SiteId,
     head: Head,
     entries: Vec<JournalEntry>,
     /// The lines that had units set aside before this booking changed them, each with its stock at that time.
@@ -88,9 +89,9 @@ pub(crate) fn append_once(
     }
     let start = Head::read(tx, booking.member)?;
     let view = node.view();
-    let (index, now) = (LedgerIndex::new(&view), node.clock().now());
+    let (index, now, store) = (LedgerIndex::new(&view), node.clock().now(), SiteId(node.config().member.site));
     let mut writer =
-        JournalWriter { tx, index, booking, now, head: start, entries: Vec::new(), watched: BTreeMap::new() };
+        JournalWriter { tx, index, booking, now, store, head: start, entries: Vec::new(), watched: BTreeMap::new() };
     build(&mut writer)?;
     writer.doubt_corrected_holds(&writer.entries)?;
     if !writer.entries.is_empty() {
