@@ -19,7 +19,6 @@ pub mod scanned;
 pub mod settings;
 pub mod stock;
 pub mod suspects;
-pub(crate) mod temperature;
 pub mod trade;
 
 /// The time within which a second entry may be a repeat of the first.

@@ -5,6 +5,7 @@ pub mod handover;
 pub mod inventory;
 pub mod late;
 pub(crate) mod notes;
+pub(crate) mod temperature;
 
 mod history;
 

@@ -1,13 +1,11 @@
 //! Enters a move of counted stock from paper.
 
-use crate::domain::{
-    stock::{
-        counted::{
-            service::{Booking, append_move, batch::Batch, location, requests, writer},
-            types::{EntryKind, JournalEntry, RequestLine, StockMoveRequest},
-        },
-        late::LateEntry,
+use crate::domain::stock::{
+    counted::{
+        service::{Booking, append_move, batch::Batch, location, requests, writer},
+        types::{EntryKind, JournalEntry, RequestLine, StockMoveRequest},
     },
+    late::LateEntry,
     temperature::late::hold_if_spoiled,
 };
 use medproof_ledger::node::Node;

@@ -14,8 +14,8 @@ use crate::{
                 writer::JournalWriter,
             },
             late::{LATE_REQUESTS, LateEntry},
+            temperature::late::hold_if_spoiled,
         },
-        temperature::late::hold_if_spoiled,
     },
     workflows::goods_in::types::ReceiptAction,
 };

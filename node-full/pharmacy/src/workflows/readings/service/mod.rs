@@ -26,7 +26,7 @@ mod series;
 use crate::{
     domain::{
         scanned,
-        temperature::{MINUTE_MS, limits, storage},
+        stock::temperature::{MINUTE_MS, limits, storage},
     },
     workflows::readings::types::TemperaturePeriod,
 };

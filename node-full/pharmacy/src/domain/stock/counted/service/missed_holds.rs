@@ -3,8 +3,7 @@
 use super::{batch::Batch, writer::JournalWriter};
 use crate::domain::{
     restrictions::{spoiled, stock_holds, types::HoldReason},
-    stock::inventory::service::book::Location,
-    temperature::has_excursion,
+    stock::{inventory::service::book::Location, temperature::has_excursion},
 };
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
