@@ -204,6 +204,54 @@ async fn counted_packs_that_a_mistake_kept_off_the_books_are_held_whenever_it_is
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn warm_packs_that_were_booked_under_another_batch_are_held_and_their_patients_listed() {
+    let [wrong, right] = ["L1", "L2"].map(|lot| batch_code(&gtin(1), lot));
+    let move_all = |from, to| json!({ "from": from, "to": to, "lines": [{ "code": wrong, "quantity": 10 }] });
+    for steps in ["correct dose import", "correct count dose import", "import correct", "import correct count"] {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.staff();
+        // Ten packs of the first batch stay cold, so that the correction mixes the two.
+        staff.receive(json!([counted(line(&wrong, "ICU", 8, 60), 10)])).await;
+        let receipt = staff.receive(json!([counted(line(&wrong, "store", 8, 60), 10)])).await;
+        pharmacy.at(1).post("/v1/stock/move", move_all("store", "Fridge")).await;
+        pharmacy.at(7).post("/v1/stock/move", move_all("Fridge", "store")).await;
+        let (mut exposed, mut result) = (BTreeSet::new(), Value::Null);
+        for (step, hour) in steps.split(' ').zip(9..) {
+            let staff = pharmacy.at(hour);
+            match step {
+                "correct" => _ = staff.amend(&receipt, json!({ "lot": "L2" })).await,
+                "dose" => _ = exposed.insert(pharmacy.dispense(hour, &right, "store").await),
+                "import" => result = staff.post("/v1/readings/import", pharmacy.log(WARM)).await,
+                _ => {
+                    let number = staff.post("/v1/stocktakes", json!({ "location": "store" })).await["number"].take();
+                    let found = json!({ "batches": [{ "product": gtin(1), "lot": "L2", "quantity": 10 }] });
+                    staff.post(&format!("/v1/stocktakes/{number}/count"), found).await;
+                    staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Sorted" })).await;
+                }
+            }
+        }
+        assert_eq!(staff.units(&gtin(1), "usable").await, 100, "{steps}");
+        assert_eq!(pharmacy.patients(&result).await, exposed, "{steps}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shortfall_is_refused_while_a_batch_that_it_is_mixed_with_is_on_hold() {
+    let pharmacy = Pharmacy::new().await;
+    let staff = pharmacy.staff();
+    let [wrong, right] = ["L1", "L2"].map(|lot| batch_code(&gtin(1), lot));
+    staff.receive(json!([counted(line(&wrong, "store", 8, 60), 10)])).await;
+    let receipt = staff.receive(json!([counted(line(&wrong, "Fridge", 8, 60), 10)])).await;
+    let lines = [json!({ "code": wrong, "quantity": 10 })];
+    pharmacy.at(7).post("/v1/stock/move", json!({ "from": "Fridge", "to": "ICU", "lines": lines })).await;
+    pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    staff.amend(&receipt, json!({ "lot": "L2" })).await;
+    let dose = json!({ "patient": staff.patient().await, "code": right, "location": "ICU", "allow_shortfall": true });
+    let refused = staff.refusal("/v1/dispensings", with(dose, "quantity", units(10))).await;
+    assert_eq!(refused, "node.stock.held");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn counted_stock_is_followed_through_moves_and_scans_at_the_counter() {
     let pharmacy = Pharmacy::new().await;
     let staff = pharmacy.staff();

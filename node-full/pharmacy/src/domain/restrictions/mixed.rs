@@ -63,6 +63,27 @@ pub(crate) fn others(
     Ok(found)
 }
 
+/// Lists the batches that have shared their stock with `lot` since `time_ms`, in either direction or through a third one.
+pub(crate) fn partners(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    (product, lot): (&ProductCode, &Lot),
+    time_ms: u64,
+) -> Result<Vec<Lot>> {
+    let mut mixes = of_medicine(index, member, product)?;
+    mixes.retain(|(_, until_ms)| time_ms <= *until_ms);
+    let mut found = vec![lot.clone()];
+    let mut next = 0;
+    while let Some(lot) = found.get(next).cloned() {
+        for ((_, _, wrong, (right, _)), _) in &mixes {
+            let other = [(wrong, right), (right, wrong)].into_iter().find(|(one, _)| one.is_same(&lot));
+            found.extend(other.map(|(_, other)| other.clone()).filter(|other| !found.contains(other)));
+        }
+        next += 1;
+    }
+    Ok(found.split_off(1))
+}
+
 /// Lists the unsorted batches that may include `lot`, each with the cause.
 pub(crate) fn unsorted_with(
     index: &LedgerIndex<'_>,

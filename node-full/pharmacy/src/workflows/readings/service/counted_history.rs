@@ -1,7 +1,7 @@
 //! Follows the counted stock of a batch from a monitored location through the journal.
 //!
 //! Counted units have no identity. So all units at a location share the past of any that were moved there, until that
-//! location has none left. Late entries and corrections count at the time when the goods really moved.
+//! location has none left. Mixed batches count as one stock. Late entries and corrections count at the time when the goods really moved.
 
 use super::{
     counted,
@@ -11,6 +11,7 @@ use super::{
 use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
+        restrictions::mixed,
         stock::counted::{
             service::{
                 batch::{Batch, signed},
@@ -57,6 +58,8 @@ pub(super) struct Departure {
     pub(super) stock: Monitored,
     /// The serial under which the box went on the ledger.
     pub(super) serial: Option<Serial>,
+    /// Whether they were booked under this batch, and not one that it is mixed with.
+    is_own: bool,
 }
 
 impl<'a> BatchHistory<'a> {
@@ -67,14 +70,20 @@ impl<'a> BatchHistory<'a> {
         monitored: SiteId,
         (extent, returned): (&'a Periods, &'a ReturnedStays),
     ) -> Result<Self> {
-        let entries = timeline(rows, (member, batch), extent.start_ms().unwrap_or(0))?;
+        let start_ms = extent.start_ms().unwrap_or(0);
         let contents = own::batch_contents(rows, index, &batch.key(member))?;
-        let mut balances = HashMap::new();
-        for site in batch.sites(rows, member)? {
-            balances.insert(site.0, signed(batch.stock(rows, index, member, site)?.units));
+        let mut balances = HashMap::<_, i64>::new();
+        let mut entries = Vec::new();
+        for one in mixed_batches(index, (member, batch), start_ms)?.iter().chain([batch]) {
+            for site in one.sites(rows, member)? {
+                *balances.entry(site.0).or_default() += signed(one.stock(rows, index, member, site)?.units);
+            }
+            let size = own::batch_contents(rows, index, &one.key(member))?.size();
+            entries.extend(timeline(rows, (member, one), start_ms)?.into_iter().map(|it| (it.units_at(size), it)));
         }
-        for entry in &entries {
-            *balances.entry(entry.site).or_default() -= entry.units_at(contents.size());
+        entries.sort_by_key(|(_, entry)| (entry.time_ms, entry.number));
+        for (change, entry) in &entries {
+            *balances.entry(entry.site).or_default() -= change;
         }
         let was_there = balances.get(&monitored.0).is_some_and(|units| *units > 0);
         let mut history = Self {
@@ -90,8 +99,7 @@ impl<'a> BatchHistory<'a> {
             dispensings: HashMap::new(),
             departures: Vec::new(),
         };
-        for entry in &entries {
-            let change = entry.units_at(contents.size());
+        for &(change, ref entry) in &entries {
             let balance = balances.entry(entry.site).or_default();
             *balance += change;
             if change > 0 {
@@ -103,6 +111,7 @@ impl<'a> BatchHistory<'a> {
             }
             history.depart(entry, change.unsigned_abs(), *balance == 0);
         }
+        history.departures.retain(|departure| departure.is_own);
         Ok(history)
     }
 
@@ -184,6 +193,7 @@ impl<'a> BatchHistory<'a> {
         self.departures.push(Departure {
             stock: Monitored { stock: Stock::Departed(entry.time_ms), goods, fate, ward: None, stays },
             serial: entry.details.serial.as_deref().and_then(|serial| Serial::new(serial).ok()),
+            is_own: entry.lot == self.batch.lot.as_str(),
         });
     }
 
@@ -197,7 +207,19 @@ impl<'a> BatchHistory<'a> {
     }
 }
 
-/// Lists the entries whose goods have moved since `since_ms`, with their real times and in that order.
+/// Lists the other batches that have been mixed with `batch` since `since_ms`.
+pub(super) fn mixed_batches(
+    index: &LedgerIndex<'_>,
+    (member, batch): (MemberId, &Batch),
+    since_ms: u64,
+) -> Result<Vec<Batch>> {
+    let lots = mixed::partners(index, member, (&batch.product, &batch.lot), since_ms)?;
+    // The batch that another party has named may be unknown here.
+    let found = lots.iter().filter_map(|lot| Batch::find(index, &batch.product, lot).ok());
+    Ok(found.filter(|other| other.lot != batch.lot).collect())
+}
+
+/// Lists the entries whose goods have moved since `since_ms`, with their real times.
 fn timeline(rows: &impl Readable, (member, batch): (MemberId, &Batch), since_ms: u64) -> Result<Vec<JournalEntry>> {
     let numbers = BATCH_ENTRIES.under(rows, &batch.key(member)).descending().keys();
     let booked = numbers.map(|key| journal::entry(rows, member, key?.3));
@@ -220,6 +242,5 @@ fn timeline(rows: &impl Readable, (member, batch): (MemberId, &Batch), since_ms:
     }
     entries.append(&mut moves);
     entries.retain(|entry| entry.time_ms >= since_ms);
-    entries.sort_by_key(|entry| entry.time_ms);
     Ok(entries)
 }

@@ -1,7 +1,7 @@
 //! Finds the stock that was at a location during a log, wherever it is now.
 
 use super::{
-    counted_history::{BatchHistory, ReturnedStays},
+    counted_history::{BatchHistory, ReturnedStays, mixed_batches},
     monitored::Monitored,
     periods::Periods,
 };
@@ -66,8 +66,13 @@ fn trace(
     let keys = book.totals()?.into_iter().map(|(key, _)| key).chain(moved);
     let mut stock = Vec::new();
     let counted = keys.filter(|key| !key.is_serialised && (key.location == location || lots.contains(&key.lot)));
+    let mut batches = BTreeMap::new();
     for (product, lot) in counted.map(|key| (key.product, key.lot)).collect::<BTreeSet<_>>() {
         let batch = Batch::find(&index, &product, &lot)?;
+        let group = mixed_batches(&index, (member, &batch), since.0)?.into_iter().chain([batch]);
+        batches.extend(group.map(|batch| (batch.key(member), batch)));
+    }
+    for batch in batches.into_values() {
         let history = BatchHistory::read(book.rows(), &index, (member, &batch), site, log)?;
         stock.extend(history.on_hand(node, book.rows(), &index)?);
         let products = links::products(&index, member, &batch.product)?;

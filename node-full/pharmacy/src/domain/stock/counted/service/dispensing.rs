@@ -11,7 +11,7 @@ use super::{
 use crate::domain::medicines::service::own;
 use crate::domain::{
     medicines::types::quantity::PackContents,
-    restrictions::{stock_holds, usability::Purpose},
+    restrictions::{mixed, stock_holds, usability::Purpose},
     stock::{
         counted::types::{EntryDetails, EntryKind, JournalEntry},
         late::LateEntry,
@@ -237,9 +237,14 @@ fn check_dispensable(
         if units.unsigned_abs() <= stock.units || count.is_some() {
             return Ok((stock, units));
         }
-    } else if !stock_holds::on_parts(rows, &batch.key(member))?.is_empty() {
-        // Units that the books do not know may be from the part on hold, wherever that is booked.
-        return Err(Problem::new(Code::NodeStockHeld));
+    } else {
+        // Units that the books do not know may be from the part on hold, wherever and under whichever batch that is booked.
+        let others = mixed::partners(&index, member, (&batch.product, &batch.lot), mixed::UNSORTED)?;
+        for lot in others.into_iter().chain([batch.lot.clone()]) {
+            if !stock_holds::on_parts(rows, &(member, batch.product.clone(), lot))?.is_empty() {
+                return Err(Problem::new(Code::NodeStockHeld));
+            }
+        }
     }
     if !demand.allows_shortfall {
         let problem = writer::shortage(batch, stock, units.unsigned_abs());
