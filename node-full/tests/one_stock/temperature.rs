@@ -236,19 +236,28 @@ async fn warm_packs_that_were_booked_under_another_batch_are_held_and_their_pati
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_shortfall_is_refused_while_a_batch_that_it_is_mixed_with_is_on_hold() {
-    let pharmacy = Pharmacy::new().await;
-    let staff = pharmacy.staff();
-    let [wrong, right] = ["L1", "L2"].map(|lot| batch_code(&gtin(1), lot));
-    staff.receive(json!([counted(line(&wrong, "store", 8, 60), 10)])).await;
-    let receipt = staff.receive(json!([counted(line(&wrong, "Fridge", 8, 60), 10)])).await;
-    let lines = [json!({ "code": wrong, "quantity": 10 })];
-    pharmacy.at(7).post("/v1/stock/move", json!({ "from": "Fridge", "to": "ICU", "lines": lines })).await;
-    pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
-    staff.amend(&receipt, json!({ "lot": "L2" })).await;
-    let dose = json!({ "patient": staff.patient().await, "code": right, "location": "ICU", "allow_shortfall": true });
-    let refused = staff.refusal("/v1/dispensings", with(dose, "quantity", units(10))).await;
-    assert_eq!(refused, "node.stock.held");
+async fn warm_packs_that_are_held_under_a_wrong_batch_are_refused_under_the_right_one() {
+    for (correction, booked) in
+        [(json!({ "lot": "L2" }), 0), (json!({ "lot": "L2" }), 1), (json!({ "quantity": 6, "rest_lot": "L2" }), 1)]
+    {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.staff();
+        let [wrong, right] = ["L1", "L2"].map(|lot| batch_code(&gtin(1), lot));
+        staff.receive(json!([counted(line(&wrong, "store", 8, 60), 10)])).await;
+        let receipt = staff.receive(json!([counted(line(&wrong, "Fridge", 8, 60), 10)])).await;
+        if booked > 0 {
+            staff.receive(json!([counted(line(&right, "ICU", 8, 60), booked)])).await;
+        }
+        let lines = [json!({ "code": wrong, "quantity": 10 })];
+        pharmacy.at(7).post("/v1/stock/move", json!({ "from": "Fridge", "to": "ICU", "lines": lines })).await;
+        pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+        staff.amend(&receipt, correction.clone()).await;
+        let dose =
+            json!({ "patient": staff.patient().await, "code": right, "location": "ICU", "allow_shortfall": true });
+        let refused = staff.refusal("/v1/dispensings", with(dose, "quantity", units(10))).await;
+        assert_eq!(refused, "node.stock.held", "{correction} {booked}");
+        assert_eq!(staff.units(&gtin(1), "usable").await, 100, "{correction} {booked}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -9,7 +9,11 @@ use super::{
 };
 use crate::domain::{
     medicines::service::changes,
-    restrictions::mixed::{self, MIXES, MixSource},
+    restrictions::{
+        mixed::{self, MIXES, MixSource},
+        stock_holds::StoredHold,
+        types::HoldReason,
+    },
     stock::counted::types::JournalEntry,
 };
 use medproof_basics::{db::Table, error::Result as NodeResult};
@@ -33,9 +37,23 @@ impl JournalWriter<'_> {
                 }
             }
         }
+        self.share_temperature_holds([wrong, right])?;
         self.open_mix(wrong, (right.lot.clone(), source))?;
         changes::note(self.tx, self.booking.member, &right.product)?;
         Ok(end_mixes(self.tx, &wrong.key(self.booking.member), self.now.0)?)
+    }
+
+    /// Holds all of `right` wherever `wrong` is on hold for its temperature. The warm packs may show the right number.
+    fn share_temperature_holds(&self, [wrong, right]: [&Batch; 2]) -> Result<(), Problem> {
+        let is_warm = |(hold, _): &(StoredHold, u64)| hold.reason == HoldReason::Temperature && hold.blocks_shelf();
+        for site in wrong.sites(self.tx, self.booking.member)? {
+            let units = self.stock(right, site)?.units;
+            let is_held = self.holds_at(right, site)?.iter().any(|it| is_warm(it) && it.1 >= units);
+            if let Some((hold, _)) = self.holds_at(wrong, site)?.into_iter().find(is_warm).filter(|_| !is_held) {
+                self.copy_hold((right, site), &hold, units)?;
+            }
+        }
+        Ok(())
     }
 
     /// Notes that units come back which left at `time_ms`. If the batch was mixed then, it is mixed again.
