@@ -168,7 +168,9 @@ test("a broken fridge holds whole batches, and the result names them", async (t)
   await choose(page, "Choose a batch in stock", "I1");
   const rows = [3, 2, 1].map((step) => `${new Date(Date.now() - step * 600_000).toISOString()},-4`);
   const buffer = Buffer.from(["Time,Temperature (°C)", ...rows].join("\n"));
-  await page.getByLabel("File (CSV or text)").setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
+  await page
+    .getByLabel("File (CSV, text or Excel)")
+    .setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
   await click(page, "Import");
   for (const name of ["Hepatitis B vaccine", "Insulin"])
     await row(page, name).getByText("Quarantined by this log").waitFor();
@@ -291,7 +293,9 @@ test("a refrigerator's log asks about its probes, holds what was in it, and list
   const page = await open(t, "/temperature");
   await choose(page, "Choose a refrigerator or another location", "Fridge 1");
   await click(page, "Import a logger's file");
-  await page.getByLabel("File (CSV or text)").setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
+  await page
+    .getByLabel("File (CSV, text or Excel)")
+    .setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
   await shows(page, "Leave out only probes that were somewhere else");
   assert.ok(await page.getByRole("button", { name: "Import", exact: true }).isDisabled());
   for (const [column, field] of [

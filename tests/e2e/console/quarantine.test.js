@@ -112,7 +112,7 @@ test("a logger's file draws the curve and quarantines the packs, and quality ass
   await scan(page, vaccines[1]);
   await shows(page, serialOf(vaccines[1]));
   const upload = (buffer) =>
-    page.getByLabel("File (CSV or text)").setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
+    page.getByLabel("File (CSV, text or Excel)").setInputFiles({ name: "fridge.csv", mimeType: "text/csv", buffer });
   await upload(Buffer.from("not a logger's file"));
   await fill(page, { "Time zone of the logger": "+00:00" });
   await shows(page, "No table of times and temperatures was found");

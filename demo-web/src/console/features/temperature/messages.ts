@@ -42,7 +42,7 @@ export const MESSAGES = defineMessages({
     "Readings cannot be removed. If the logger also ran while the goods were elsewhere, limit the period.",
     "温度记录导入后不能删除。如记录仪在药品不在场时也在运行，请限定时间段。",
   ],
-  file: ["File (CSV or text)", "文件（CSV、文本或 Excel）"],
+  file: ["File (CSV, text or Excel)", "文件（CSV、文本或 Excel）"],
   tooLarge: ["The file is larger than 8 MB.", "文件超过 8 MB。"],
   items: ["Stock that the logger monitored", "记录仪监测的药品"],
   notAnItem: [
@@ -107,7 +107,7 @@ export const MESSAGES = defineMessages({
   ],
   dispensedAdvice: [
     "Patients got some of the affected stock. The import's alert lists them.",
-    "部分超温药品已发给患者，导入后可在警报中查看名单。",
+    "部分超温药品已发给患者，名单见本次导入产生的警报。",
   ],
   sentOnAdvice: [
     "Some affected stock was shipped or returned. Tell its recipient.",
