@@ -261,6 +261,50 @@ async fn warm_packs_that_are_held_under_a_wrong_batch_are_refused_under_the_righ
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_temperature_hold_by_hand_reaches_the_right_batch_in_any_order() {
+    let wrong = batch_code(&gtin(1), "L1");
+    for received_at in ["store", "Fridge"] {
+        for steps in ["hold move correct", "hold correct move", "correct hold move"] {
+            let pharmacy = Pharmacy::new().await;
+            let staff = pharmacy.staff();
+            staff.receive(json!([counted(line(&wrong, "store", 8, 60), 10)])).await;
+            let receipt = staff.receive(json!([counted(line(&wrong, received_at, 8, 60), 6)])).await;
+            if received_at == "store" {
+                staff
+                    .post("/v1/stock/move", json!({ "to": "Fridge", "lines": [{ "code": wrong, "quantity": 6 }] }))
+                    .await;
+            }
+            for (step, hour) in steps.split(' ').zip(1..) {
+                let staff = pharmacy.at(hour);
+                let row = staff.get("/v1/stock/counted?location=Fridge").await["balances"][0].clone();
+                let mut goods = json!({ "product": gtin(1), "lot": row["lot"] });
+                if step == "correct" {
+                    staff.amend(&receipt, json!({ "lot": "L2" })).await;
+                } else if step == "hold" {
+                    let lines = [with(goods, "location", "Fridge")];
+                    staff.post("/v1/stock/holds", json!({ "reason": "temperature", "lines": lines })).await;
+                } else {
+                    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+                    goods["hold"] =
+                        holds.as_array().unwrap().iter().find(|it| it["site"] == row["site"]).unwrap()["id"].clone();
+                    staff
+                        .post("/v1/stock/move", json!({ "from": "Fridge", "lines": [with(goods, "quantity", 6)] }))
+                        .await;
+                }
+            }
+            let number = pharmacy.at(9).post("/v1/stocktakes", json!({ "location": "store" })).await["number"].take();
+            let found = [("L1", 10), ("L2", 6)]
+                .map(|(lot, packs)| json!({ "product": gtin(1), "lot": lot, "quantity": packs }));
+            staff.post(&format!("/v1/stocktakes/{number}/count"), json!({ "batches": found })).await;
+            staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Sorted" })).await;
+            let rows = staff.get("/v1/stock/counted?location=store").await["balances"].take();
+            let right = rows.as_array().unwrap().iter().find(|it| it["lot"] == "L2").unwrap();
+            assert_eq!(right["held"]["value"], 60, "{received_at}: {steps}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn counted_stock_is_followed_through_moves_and_scans_at_the_counter() {
     let pharmacy = Pharmacy::new().await;
     let staff = pharmacy.staff();

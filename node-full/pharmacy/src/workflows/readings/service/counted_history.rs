@@ -11,12 +11,12 @@ use super::{
 use crate::{
     domain::{
         medicines::{service::own, types::quantity::PackContents},
-        restrictions::mixed,
         stock::counted::{
             service::{
                 batch::{Batch, signed},
                 corrections::{Correction, Moment},
                 journal::{self, BATCH_ENTRIES},
+                mixes::mixed_batches,
                 restatement::without_cancelled,
             },
             types::{EntryKind, EntryUnits, JournalEntry},
@@ -205,18 +205,6 @@ impl<'a> BatchHistory<'a> {
         let stays = self.stays.get(&site).into_iter().flat_map(|stays| stays.within(0..end_ms));
         self.extent.intersection(&stays.collect())
     }
-}
-
-/// Lists the other batches that have been mixed with `batch` since `since_ms`.
-pub(super) fn mixed_batches(
-    index: &LedgerIndex<'_>,
-    (member, batch): (MemberId, &Batch),
-    since_ms: u64,
-) -> Result<Vec<Batch>> {
-    let lots = mixed::partners(index, member, (&batch.product, &batch.lot), since_ms)?;
-    // The batch that another party has named may be unknown here.
-    let found = lots.iter().filter_map(|lot| Batch::find(index, &batch.product, lot).ok());
-    Ok(found.filter(|other| other.lot != batch.lot).collect())
 }
 
 /// Lists the entries whose goods have moved since `since_ms`, with their real times.

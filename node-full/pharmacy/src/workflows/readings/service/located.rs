@@ -1,7 +1,7 @@
 //! Finds the stock that was at a location during a log, wherever it is now.
 
 use super::{
-    counted_history::{BatchHistory, ReturnedStays, mixed_batches},
+    counted_history::{BatchHistory, ReturnedStays},
     monitored::Monitored,
     periods::Periods,
 };
@@ -9,7 +9,7 @@ use crate::domain::{
     medicines::service::links,
     pack_history::{HistoryReader, has_loose_returns},
     stock::{
-        counted::service::batch::Batch,
+        counted::service::{batch::Batch, mixes::mixed_batches},
         inventory::service::book::{Location, StockBook},
     },
 };

@@ -66,7 +66,7 @@ pub(crate) fn place(
         let earlier = recent(journal.tx)?;
         for (item, line) in lines {
             let new_hold = || Ok(StoredHold { note: note.clone(), ..journal.new_hold(reason)? });
-            place_line(node, journal, line, new_hold).map_err(|problem| problem.extra("item", *item))?;
+            place_line(node, journal, (line, reason), new_hold).map_err(|problem| problem.extra("item", *item))?;
         }
         is_repeat = has_repeat(&earlier, &recent(journal.tx)?);
         Ok(PLACED.set(journal.tx, &request, (booking.request != Digest::ZERO).then_some(&()))?)
@@ -165,7 +165,7 @@ pub(crate) fn list(index: &LedgerIndex<'_>, member: MemberId) -> error::Result<V
 fn place_line(
     node: &Node,
     journal: &JournalWriter<'_>,
-    line: &HoldLine,
+    (line, reason): (&HoldLine, HoldReason),
     new_hold: impl Fn() -> Result<StoredHold, Problem>,
 ) -> Result<(), Problem> {
     let member = journal.booking.member;
@@ -210,6 +210,9 @@ fn place_line(
         )?;
     } else {
         return Err(invalid::parameter("location").because("invalid.nothing-here"));
+    }
+    if reason == HoldReason::Temperature && !is_whole {
+        journal.spread_temperature_hold(&batch, site)?;
     }
     note("stock-hold", &batch.product, Some(batch.lot.as_str()));
     Ok(())

@@ -12,6 +12,7 @@ use crate::domain::{
     restrictions::{
         boxes,
         stock_holds::{self, StoredHold},
+        types::HoldReason,
         usability::{Purpose, Usability},
     },
     stock::{
@@ -215,7 +216,11 @@ pub(crate) fn append_move(
         for (hold, _) in holds.iter_mut().filter(|(hold, _)| late.is_some_and(|late| late.time_ms < hold.time_ms)) {
             *hold = hold.clone().unconfirmed();
         }
+        let is_warm = holds.iter().any(|(hold, _)| hold.reason == HoldReason::Temperature);
         journal.carry_holds((batch, to), holds, units.unsigned_abs())?;
+        if is_warm {
+            journal.spread_temperature_hold(batch, to)?;
+        }
         journal.limit_holds(batch, to, journal.stock(batch, to)?.units)
     })
 }
@@ -292,6 +297,9 @@ fn adjust_with(
         journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
         // A surplus lay among the other units, so it shares a hold on all of them.
         journal.extend_holds(&batch, line.site, if stock.free() == 0 { change.max(0).unsigned_abs() } else { 0 }, 0)?;
+        if change > 0 {
+            journal.hold_warm_surplus(&batch, line.site)?;
+        }
         journal.hold_found(&batch.product)
     };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {

@@ -4,6 +4,7 @@ use super::{
     batch::{Batch, signed},
     corrections::{Moment, RECOUNTS, end_mixes},
     dispensing::Dispensing,
+    held_units::HeldUnits,
     restatement::sites,
     writer::JournalWriter,
 };
@@ -18,6 +19,7 @@ use crate::domain::{
 };
 use medproof_basics::{db::Table, error::Result as NodeResult};
 use medproof_core::identity::{Lot, MemberId, PackId};
+use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 
@@ -37,23 +39,54 @@ impl JournalWriter<'_> {
                 }
             }
         }
-        self.share_temperature_holds([wrong, right])?;
         self.open_mix(wrong, (right.lot.clone(), source))?;
+        for site in wrong.sites(self.tx, self.booking.member)? {
+            self.share_temperature_hold([wrong, right], site)?;
+        }
         changes::note(self.tx, self.booking.member, &right.product)?;
         Ok(end_mixes(self.tx, &wrong.key(self.booking.member), self.now.0)?)
     }
 
-    /// Holds all of `right` wherever `wrong` is on hold for its temperature. The warm packs may show the right number.
-    fn share_temperature_holds(&self, [wrong, right]: [&Batch; 2]) -> Result<(), Problem> {
-        let is_warm = |(hold, _): &(StoredHold, u64)| hold.reason == HoldReason::Temperature && hold.blocks_shelf();
-        for site in wrong.sites(self.tx, self.booking.member)? {
-            let units = self.stock(right, site)?.units;
-            let is_held = self.holds_at(right, site)?.iter().any(|it| is_warm(it) && it.1 >= units);
-            if let Some((hold, _)) = self.holds_at(wrong, site)?.into_iter().find(is_warm).filter(|_| !is_held) {
-                self.copy_hold((right, site), &hold, units)?;
+    /// Spreads a temperature hold on `batch` to the unsorted batches at its location. The warm packs may show their number.
+    pub(super) fn spread_temperature_hold(&self, batch: &Batch, site: SiteId) -> Result<(), Problem> {
+        self.mixed_with(batch, mixed::UNSORTED)?
+            .iter()
+            .try_for_each(|it| self.share_temperature_hold([batch, it], site))
+    }
+
+    fn share_temperature_hold(&self, [from, to]: [&Batch; 2], site: SiteId) -> Result<(), Problem> {
+        self.temperature_holds(from, site)?.first().map_or(Ok(()), |(hold, _)| self.hold_all((to, site), hold))
+    }
+
+    /// Holds a batch that has a surplus, if that may be the warm packs of a batch that it was mixed with.
+    pub(super) fn hold_warm_surplus(&self, batch: &Batch, site: SiteId) -> Result<(), Problem> {
+        for other in self.mixed_with(batch, 0)? {
+            for (hold, _) in self.temperature_holds(&other, site)? {
+                if self.mixed_with(batch, hold.time_ms)?.iter().any(|it| it.lot == other.lot) {
+                    self.hold_all((batch, site), &hold)?;
+                }
             }
         }
         Ok(())
+    }
+
+    /// Copies a temperature hold to all of a batch at a location, unless that has one.
+    fn hold_all(&self, (batch, site): (&Batch, SiteId), hold: &StoredHold) -> Result<(), Problem> {
+        let units = self.stock(batch, site)?.units;
+        if self.temperature_holds(batch, site)?.iter().all(|(_, held)| *held < units) {
+            self.copy_hold((batch, site), hold, units)?;
+        }
+        Ok(())
+    }
+
+    fn temperature_holds(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
+        let mut holds = self.holds_at(batch, site)?;
+        holds.retain(|(hold, _)| hold.reason == HoldReason::Temperature && hold.blocks_shelf());
+        Ok(holds)
+    }
+
+    fn mixed_with(&self, batch: &Batch, since_ms: u64) -> NodeResult<Vec<Batch>> {
+        mixed_batches(&self.index, (self.booking.member, batch), since_ms)
     }
 
     /// Notes that units come back which left at `time_ms`. If the batch was mixed then, it is mixed again.
@@ -134,6 +167,18 @@ impl JournalWriter<'_> {
     fn open_mix(&self, batch: &Batch, other: (Lot, MixSource)) -> NodeResult {
         MIXES.insert(self.tx, &(self.booking.member, batch.product.clone(), batch.lot.clone(), other), &mixed::UNSORTED)
     }
+}
+
+/// Lists the other batches that have been mixed with `batch` since `since_ms`.
+pub(crate) fn mixed_batches(
+    index: &LedgerIndex<'_>,
+    (member, batch): (MemberId, &Batch),
+    since_ms: u64,
+) -> NodeResult<Vec<Batch>> {
+    let lots = mixed::partners(index, member, (&batch.product, &batch.lot), since_ms)?;
+    // The batch that another party has named may be unknown here.
+    let found = lots.iter().filter_map(|lot| Batch::find(index, &batch.product, lot).ok());
+    Ok(found.filter(|other| other.lot != batch.lot).collect())
 }
 
 /// The possible batches that the records of a box do not show yet, each with the person who made the correction.
