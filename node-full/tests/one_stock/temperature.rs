@@ -222,12 +222,7 @@ async fn warm_packs_that_were_booked_under_another_batch_are_held_and_their_pati
                 "correct" => _ = staff.amend(&receipt, json!({ "lot": "L2" })).await,
                 "dose" => _ = exposed.insert(pharmacy.dispense(hour, &right, "store").await),
                 "import" => result = staff.post("/v1/readings/import", pharmacy.log(WARM)).await,
-                _ => {
-                    let number = staff.post("/v1/stocktakes", json!({ "location": "store" })).await["number"].take();
-                    let found = json!({ "batches": [{ "product": gtin(1), "lot": "L2", "quantity": 10 }] });
-                    staff.post(&format!("/v1/stocktakes/{number}/count"), found).await;
-                    staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Sorted" })).await;
-                }
+                _ => _ = count_store(staff, [0, 10]).await,
             }
         }
         assert_eq!(staff.units(&gtin(1), "usable").await, 100, "{steps}");
@@ -292,16 +287,44 @@ async fn a_temperature_hold_by_hand_reaches_the_right_batch_in_any_order() {
                         .await;
                 }
             }
-            let number = pharmacy.at(9).post("/v1/stocktakes", json!({ "location": "store" })).await["number"].take();
-            let found = [("L1", 10), ("L2", 6)]
-                .map(|(lot, packs)| json!({ "product": gtin(1), "lot": lot, "quantity": packs }));
-            staff.post(&format!("/v1/stocktakes/{number}/count"), json!({ "batches": found })).await;
-            staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Sorted" })).await;
-            let rows = staff.get("/v1/stock/counted?location=store").await["balances"].take();
-            let right = rows.as_array().unwrap().iter().find(|it| it["lot"] == "L2").unwrap();
-            assert_eq!(right["held"]["value"], 60, "{received_at}: {steps}");
+            assert_eq!(count_store(pharmacy.at(9), [10, 6]).await, 60, "{received_at}: {steps}");
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_count_that_finds_held_packs_under_another_batch_holds_them_there() {
+    for reason in ["temperature", "quality"] {
+        for (is_corrected, sound) in [(false, 10), (true, 10), (true, 4)] {
+            let pharmacy = Pharmacy::new().await;
+            let staff = pharmacy.staff();
+            let [wrong, right] = ["L1", "L2"].map(|lot| batch_code(&gtin(1), lot));
+            let lines = [counted(line(&wrong, "store", 8, 60), sound), counted(line(&right, "ICU", 8, 60), 1)];
+            staff.receive(json!(lines)).await;
+            let receipt = staff.receive(json!([counted(line(&wrong, "Fridge", 8, 60), 6)])).await;
+            let goods = json!({ "code": wrong, "quantity": 6 });
+            let lines = [with(goods.clone(), "location", "Fridge")];
+            pharmacy.at(1).post("/v1/stock/holds", json!({ "reason": reason, "lines": lines })).await;
+            let hold = staff.get("/v1/stock/quarantine").await["holds"][0]["id"].take();
+            staff.post("/v1/stock/move", json!({ "from": "Fridge", "lines": [with(goods, "hold", hold)] })).await;
+            if is_corrected {
+                staff.amend(&receipt, json!({ "lot": "L2" })).await;
+            }
+            let held = count_store(pharmacy.at(2), [sound, 6]).await;
+            assert_eq!(held, 60, "{reason} {is_corrected} {sound}");
+        }
+    }
+}
+
+/// Counts the packs of L1 and L2 in the store, and returns the tablets of L2 that are then on hold there.
+async fn count_store(staff: Staff<'_>, [first, second]: [u64; 2]) -> Value {
+    let number = staff.post("/v1/stocktakes", json!({ "location": "store" })).await["number"].take();
+    let found = [("L1", first), ("L2", second)]
+        .map(|(lot, packs)| json!({ "product": gtin(1), "lot": lot, "quantity": packs }));
+    staff.post(&format!("/v1/stocktakes/{number}/count"), json!({ "batches": found })).await;
+    staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Sorted" })).await;
+    let rows = staff.get("/v1/stock/counted?location=store").await["balances"].take();
+    rows.as_array().unwrap().iter().find(|it| it["lot"] == "L2").unwrap()["held"]["value"].clone()
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -151,6 +151,10 @@ async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), P
         }
     }
     for (kind, mut lines) in pending {
+        if kind == DifferenceKind::Quantity {
+            // The last chunk is booked first.
+            lines.sort_by_key(|line| !is_loss(line));
+        }
         while !lines.is_empty() {
             let chunk = lines.split_off(lines.len().saturating_sub(CHUNK_LEN));
             match kind {
@@ -163,11 +167,15 @@ async fn book_pending(submitter: Submitter<'_>, id: StocktakeId) -> Result<(), P
     Ok(())
 }
 
+/// Returns true for a loss. Surpluses are booked before losses, so that they can take over the holds of the lost units.
+fn is_loss((_, line): &KeyedLine) -> bool {
+    let units = |quantity: &Option<Quantity>| quantity.as_ref().map(|it| it.value);
+    units(&line.difference.found_quantity) < units(&line.difference.booked_quantity)
+}
+
 impl BookingRun<'_> {
     fn adjust(&self, mut lines: Vec<KeyedLine>) -> Result<(), Problem> {
-        // Surpluses go first, so that they can take over the holds of mixed stock.
-        let units = |quantity: &Option<Quantity>| quantity.as_ref().map(|it| it.value);
-        lines.sort_by_key(|(_, line)| units(&line.difference.found_quantity) < units(&line.difference.booked_quantity));
+        lines.sort_by_key(is_loss);
         let site = journal_site(self.submitter.node, self.record.stocktake.ward).ok_or_else(|| LINES.damaged())?;
         let reason = self.document();
         let mut finished = Vec::new();

@@ -293,6 +293,7 @@ fn adjust_with(
         if stock.units == 0 {
             location::require_known(node, journal.tx, booking.member, line.site)?;
         }
+        let holds = journal.holds_at(&batch, line.site)?;
         journal.pass_holds((&batch, line.site), stock.units.saturating_add_signed(change))?;
         journal.append(EntryKind::Adjustment, &batch, line.site, change, details.clone())?;
         // A surplus lay among the other units, so it shares a hold on all of them.
@@ -300,7 +301,8 @@ fn adjust_with(
         if change > 0 {
             journal.hold_warm_surplus(&batch, line.site)?;
         }
-        journal.hold_found(&batch.product)
+        journal.hold_found(&batch.product)?;
+        journal.hold_swapped((&batch, line.site), holds, change.min(0).unsigned_abs())
     };
     writer::commit(node, booking, EntryKind::Adjustment, |journal| {
         let mut changes = adjustments.iter().enumerate().filter(|(_, line)| line.change != 0);

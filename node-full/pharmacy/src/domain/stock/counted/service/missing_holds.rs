@@ -5,7 +5,7 @@
 //!
 //! A late entry or a correction can take held units off the books too. Their hold returns with the units of another.
 
-use super::{batch::Batch, corrections::Correction, writer::JournalWriter};
+use super::{batch::Batch, corrections::Correction, held_units::HeldUnits, writer::JournalWriter};
 use crate::domain::{
     medicines::service::links,
     restrictions::stock_holds::{self, StoredHold},
@@ -129,6 +129,36 @@ impl JournalWriter<'_> {
         for hold in stock_holds::on_batch(self.tx, &wrong.key(self.booking.member))? {
             if !wrong.lot.is_same(&right.lot) {
                 self.copy_hold(line, &hold.unconfirmed(), received)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Copies the `holds` of a line that has `lost` units to the surpluses of other batches at its location. The held
+    /// units may have been booked under the wrong number, even if enough others remain to fill their hold.
+    pub(super) fn hold_swapped(
+        &self,
+        (batch, site): (&Batch, SiteId),
+        mut holds: HeldUnits,
+        lost: u64,
+    ) -> Result<(), Problem> {
+        // A recall is about a batch number, and a held box is known by its serial.
+        holds.retain(|(hold, _)| !hold.leaves_first() && hold.held_box().is_none());
+        if holds.is_empty() || lost == 0 {
+            return Ok(());
+        }
+        let surpluses = self.recent_surpluses(&batch.product)?.into_iter();
+        for (other, entry) in surpluses.filter(|(other, entry)| entry.site == site.0 && other.lot != batch.lot) {
+            let found = entry.units_at(self.stock(&other, site)?.contents.size()).unsigned_abs();
+            let present = self.holds_at(&other, site)?;
+            for (hold, held) in holds.iter().filter(|(hold, _)| hold.time_ms <= entry.time_ms) {
+                let is_copy = |it: &StoredHold| (it.reason, it.time_ms) == (hold.reason, hold.time_ms);
+                let copied = present.iter().filter(|(it, _)| is_copy(it)).map(|(_, units)| units).sum();
+                self.copy_hold(
+                    (&other, site),
+                    &hold.clone().unconfirmed(),
+                    lost.min(*held).min(found).saturating_sub(copied),
+                )?;
             }
         }
         Ok(())
