@@ -411,7 +411,7 @@ fn remove(
         let is_all_faulty = late.is_none() && faulty(&before) >= stock.units;
         let holds = take_held(journal, batch, line, units.unsigned_abs(), true)?;
         let number = journal.append_as_of(late, kind, (batch, line.site), -units, details.clone())?;
-        // What a late entry takes without naming a hold is remembered as displaced.
+        // Skip a late entry that names no hold, because `displace_holds` has recorded its losses.
         if late.is_none() || line.hold.is_some() {
             journal.note_removed_holds((batch, line.site), before, number)?;
         }
