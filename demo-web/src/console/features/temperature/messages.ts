@@ -142,7 +142,7 @@ export const FINDINGS = defineMessages({
   exceeded: ["Limits exceeded", "温度超标"],
   unknown: ["Partly unknown", "部分时段温度不明"],
   "no-limits": ["Not checked", "未判定"],
-  "held-before": ["Held by an earlier import", "此前已作隔离处理"],
+  "held-before": ["Quarantined before, may have been released", "此前曾隔离，可能已解除"],
   tolerated: ["Brief excursion", "短时超温"],
   within: ["Within limits", "符合贮藏温度"],
   dispensed: ["Dispensed", "已发药"],
