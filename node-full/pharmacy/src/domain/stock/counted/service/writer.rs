@@ -4,6 +4,7 @@ use super::{
     batch::{Batch, LineStock, signed},
     journal,
     journal::{BALANCES, BATCH_ENTRIES, ENTRIES, HEADS, Head, OPENED, RECEIVED, REQUESTS},
+    location,
 };
 use crate::domain::{
     medicines::service::{links, own},
@@ -89,7 +90,7 @@ pub(crate) fn append_once(
     }
     let start = Head::read(tx, booking.member)?;
     let view = node.view();
-    let (index, now, store) = (LedgerIndex::new(&view), node.clock().now(), SiteId(node.config().member.site));
+    let (index, now, store) = (LedgerIndex::new(&view), node.clock().now(), location::store(node));
     let mut writer =
         JournalWriter { tx, index, booking, now, store, head: start, entries: Vec::new(), watched: BTreeMap::new() };
     build(&mut writer)?;
