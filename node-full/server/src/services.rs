@@ -39,6 +39,7 @@ use medproof_pharmacy::{
         },
         goods_in::service::execution::Receiving,
         readings::service::lookup::ReadingEvents,
+        readings::service::retrace,
         recalls::service::{alerts::HospitalAlerts, responses, review},
         reports::forwarding,
         stocktakes::service::{booking, migration},
@@ -227,7 +228,7 @@ impl Services {
             let now = self.node.clock().now();
             let mut done = self.audit.flush(now).and(queued::retry_outbox(self.submitter()).await);
             done = done.and(block_in_place(|| self.refresh_projections()));
-
+            done = done.and(block_in_place(|| retrace(&self.node)));
             done = done.and(block_in_place(|| counted::catch_up(&self.node, &self.records)));
             if round % HOURLY_ROUNDS == 0 {
                 // Erasure is final, and a node with peers starts even with a doubtful clock.

@@ -23,6 +23,7 @@ mod loose_returns;
 mod medicines;
 mod missed_orders;
 mod mixed_stock;
+mod mixed_temperature_model;
 mod model;
 mod months;
 mod opening;

@@ -19,6 +19,7 @@ use medproof_pharmacy::{
         corrections::{pack_size, receipt},
         dispensing::service::counted,
         goods_in::{service, types::NewDelivery},
+        readings::service::retrace,
     },
 };
 use medproof_platform::api::{invalid, problem::Problem};
@@ -52,8 +53,8 @@ pub(crate) async fn receive(
         None => service::receive(app.submitter(), call, &delivery, context.language).await?,
     };
     // The delivery may replace a reversed one, whose patients then get its batch as a possible one.
-    if let Err(error) = block_in_place(|| counted::catch_up(&app.node, &app.records)) {
-        tracing::warn!(code = error.code().as_str(), "patients' records follow in the background");
+    if let Err(error) = block_in_place(|| retrace(&app.node).and(counted::catch_up(&app.node, &app.records))) {
+        tracing::warn!(code = error.code().as_str(), "holds and patients' records follow in the background");
     }
     Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
 }

@@ -48,6 +48,7 @@ use crate::{
                 GoodsReceipt, NewReceiptCorrection, ReceiptAction, ReceiptCorrection, ReceiptLine, ReceiptLineChange,
             },
         },
+        readings::service::retrace,
     },
 };
 use medproof_basics::{caller::Caller, code::Code};
@@ -110,6 +111,7 @@ pub async fn correct(
         }
     }
     block_in_place(|| commit(node, caller, &found, (new, &batches), reason))?;
+    block_in_place(|| retrace(node))?;
     let follow_up = async {
         let catch_up = || block_in_place(|| counted::catch_up(node, records)).is_ok();
         let is_recorded = catch_up();

@@ -1,6 +1,6 @@
 //! Raises the alert for a log, and stores which stock it is about. Neither names a patient.
 
-use super::{handled::HANDLED, monitored::Stock, named, plan::Plan};
+use super::{handled::HANDLED, monitored::Stock, named, periods::Periods, plan::Plan};
 use crate::{
     domain::medicines::service::links,
     workflows::readings::types::{ReadingsImportResult, TemperatureFinding},
@@ -11,7 +11,10 @@ use medproof_basics::{
     db::{Json, Table},
     identifiers::product_text,
 };
-use medproof_core::{coverage::LotKey, identity::MemberId};
+use medproof_core::{
+    coverage::LotKey,
+    identity::{MemberId, PackId},
+};
 use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node};
 use medproof_platform::api::problem::Problem;
 use serde::{Deserialize, Serialize};
@@ -35,6 +38,36 @@ pub(super) struct ExposedBatch {
     pub(super) dispensings: BTreeSet<u64>,
     /// The end of the journal that `dispensings` was read from.
     pub(super) traced_until: u64,
+    /// The monitored site, if the log was for a location.
+    #[serde(default)]
+    pub(super) site: Option<u64>,
+    /// The periods in which it may have been spoiled.
+    #[serde(default)]
+    pub(super) cause: Periods,
+    /// The part of `cause` that makes stock unusable.
+    #[serde(default)]
+    pub(super) unusable: Periods,
+    /// The doses that later corrections have traced to this stock, by their batch.
+    #[serde(default)]
+    pub(super) retraced: BTreeMap<String, RetracedDoses>,
+}
+
+/// The doses of one batch that came from spoiled stock under another number.
+#[derive(Default, Deserialize, Serialize)]
+pub(super) struct RetracedDoses {
+    pub(super) times_ms: BTreeSet<u64>,
+    /// The boxes that got their serial at the counter.
+    pub(super) serials: BTreeSet<String>,
+    /// The time from which every dose counts, if the stock stays usable.
+    pub(super) open_since_ms: Option<u64>,
+}
+
+impl RetracedDoses {
+    pub(super) fn contains(&self, pack: Option<&PackId>, time_ms: Option<u64>) -> bool {
+        pack.is_some_and(|pack| self.serials.contains(pack.serial.as_str()))
+            || time_ms
+                .is_some_and(|it| self.times_ms.contains(&it) || self.open_since_ms.is_some_and(|since| since <= it))
+    }
 }
 
 /// Raises an alert unless earlier ones cover every finding. Returns the ID of the newest that applies.
@@ -104,7 +137,15 @@ fn exposed_batches(index: &LedgerIndex<'_>, plan: &Plan, scans: &[String]) -> Re
             is_still_usable: false,
             dispensings: BTreeSet::new(),
             traced_until: plan.journal_count,
+            site: plan.site.map(|site| site.0),
+            cause: Periods::default(),
+            unusable: Periods::default(),
+            retraced: BTreeMap::new(),
         });
+        batch.cause = batch.cause.union(&one.cause);
+        if one.is_exceeded || plan.assessor.is_unusable(one.finding) {
+            batch.unusable = batch.unusable.union(&one.cause);
+        }
         batch.since_ms = batch.since_ms.min(since_ms);
         batch.is_still_usable |= one.finding == TemperatureFinding::Unknown && !one.needs_hold;
         match &one.monitored.stock {

@@ -21,6 +21,7 @@ mod named;
 mod patients;
 mod periods;
 mod plan;
+mod retrace;
 mod series;
 
 use crate::{
@@ -41,6 +42,7 @@ use medproof_platform::api::problem::Problem;
 use medproof_rules::body::{Capacity, TemperatureRangeOverTime};
 pub use patients::{patients, recipients};
 pub use plan::preview;
+pub use retrace::retrace;
 pub use series::{location_series, series};
 
 /// Returns the scanned pack or unit, which must be on the ledger.

@@ -89,15 +89,24 @@ pub fn recipients(
     let mut selections = Vec::new();
     for batch in &batches {
         let own = names::lot(&batch.lot)?;
+        let select = |lot: &Lot| {
+            let mut selection = Selection::of_batch(node, finder, &[names::product(&batch.product)?], Some(lot))?;
+            selection.topic = Some(format!("excursion {}", alert.id));
+            Ok::<_, Problem>(selection)
+        };
         for lot in search.corrected_lots(batch, &own)?.iter().chain([&own]) {
             let is_own = *lot == own;
             let unaffected = search.unaffected_dispensings(batch)?;
-            let mut selection = Selection::of_batch(node, finder, &[names::product(&batch.product)?], Some(lot))?;
+            let mut selection = select(lot)?;
             selection.filter = Some(Box::new(move |pack, time| {
                 let is_meant = is_own || pack.is_some_and(|pack| batch.packs.contains_key(pack.serial.as_str()));
                 Ok(is_meant && search.is_affected(batch, pack, time, &unaffected)?)
             }));
-            selection.topic = Some(format!("excursion {}", alert.id));
+            selections.push(selection);
+        }
+        for (lot, doses) in &batch.retraced {
+            let mut selection = select(&names::lot(lot)?)?;
+            selection.filter = Some(Box::new(move |pack, time| Ok(doses.contains(pack, parse_time(time)))));
             selections.push(selection);
         }
     }
@@ -125,7 +134,7 @@ impl DoseSearch<'_> {
         time: &str,
         unaffected: &BTreeSet<u64>,
     ) -> Result<bool, Problem> {
-        let time_ms = time.parse::<Timestamp>().ok().map(|time| u64::try_from(time.as_millisecond()).unwrap_or(0));
+        let time_ms = parse_time(time);
         let is_booked = pack.map(|pack| self.book.pack(pack)).transpose()?.flatten().is_some();
         let is_corrected = pack.map_or(Ok(false), |pack| self.is_corrected_box(batch, pack))?;
         let period =
@@ -179,4 +188,9 @@ impl DoseSearch<'_> {
         }
         Ok(&times - &batch.dispensings)
     }
+}
+
+/// Converts a record's time to Unix ms. Returns `None` if it has no time of day.
+fn parse_time(time: &str) -> Option<u64> {
+    time.parse::<Timestamp>().ok().map(|time| u64::try_from(time.as_millisecond()).unwrap_or(0))
 }

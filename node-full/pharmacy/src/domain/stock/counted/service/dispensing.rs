@@ -482,7 +482,7 @@ const DISPENSINGS: Table<(u32, [u8; 32]), Compressed<Json<Dispensing>>> = Table:
 const RECORDS_DUE: Table<(u32, [u8; 32], u16), ()> = Table::new("stock-record-due");
 
 /// The right number of each batch that was corrected as a whole, and the journal's length then.
-pub(super) const RENUMBERED: Table<own::BatchKey, (Lot, u64)> = Table::new("stock-renumbered");
+pub(crate) const RENUMBERED: Table<own::BatchKey, (Lot, u64)> = Table::new("stock-renumbered");
 
 /// The reason of the adjustment that covers a shortfall.
 pub(crate) const SHORTFALL_REASON: &str = "shortfall";

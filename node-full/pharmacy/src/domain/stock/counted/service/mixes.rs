@@ -5,6 +5,7 @@ use super::{
     corrections::{Moment, RECOUNTS, end_mixes},
     dispensing::Dispensing,
     held_units::HeldUnits,
+    journal::BATCH_ENTRIES,
     restatement::sites,
     writer::JournalWriter,
 };
@@ -17,11 +18,25 @@ use crate::domain::{
     },
     stock::counted::types::JournalEntry,
 };
-use medproof_basics::{db::Table, error::Result as NodeResult};
-use medproof_core::identity::{Lot, MemberId, PackId};
+use medproof_basics::{
+    db::{Json, Table},
+    error::Result as NodeResult,
+};
+use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
+use serde::{Deserialize, Serialize};
+
+/// A correction that temperature alerts do not reflect yet.
+#[derive(Deserialize, Serialize)]
+pub(crate) struct RetraceDue {
+    /// The time from which the goods were under the wrong number.
+    pub(crate) since_ms: u64,
+    /// Whether the right batch had stock of its own meanwhile, so that staff may have confused the two.
+    pub(crate) is_shared: bool,
+    pub(crate) staff: String,
+}
 
 impl JournalWriter<'_> {
     /// Notes that units of `right` were among those of `wrong` during its entries `since`, and asks for a count of both.
@@ -32,6 +47,7 @@ impl JournalWriter<'_> {
         since: &[JournalEntry],
     ) -> Result<(), Problem> {
         self.add_possible(since, &right.lot)?;
+        self.request_retrace([wrong, right], since)?;
         for site in sites(since) {
             for batch in [wrong, right] {
                 if self.stock(batch, site)?.units > 0 {
@@ -47,6 +63,24 @@ impl JournalWriter<'_> {
         Ok(end_mixes(self.tx, &wrong.key(self.booking.member), self.now.0)?)
     }
 
+    /// Notes that temperature logs have not known that the entries `since` of `wrong` may be of `right`.
+    pub(super) fn request_retrace(&self, [wrong, right]: [&Batch; 2], since: &[JournalEntry]) -> Result<(), Problem> {
+        let Some(first) = since.first() else { return Ok(()) };
+        let member = self.booking.member;
+        let since_ms = Moment::time_of(self.tx, member, first)?;
+        // The view shows the books before this correction.
+        let before = self.index.view();
+        let newest = BATCH_ENTRIES.under(before, &right.key(member)).descending().first()?;
+        let is_shared =
+            newest.is_some_and(|(key, ())| key.3 > first.number) || !right.sites(before, member)?.is_empty();
+        let key = (member, wrong.product.clone(), self.last_number(), (wrong.lot.clone(), right.lot.clone()));
+        Ok(RETRACES_DUE.insert(
+            self.tx,
+            &key,
+            &RetraceDue { since_ms, is_shared, staff: self.booking.staff.to_owned() },
+        )?)
+    }
+
     /// Spreads a temperature hold on `batch` to the unsorted batches at its location. The warm packs may show their number.
     pub(super) fn spread_temperature_hold(&self, batch: &Batch, site: SiteId) -> Result<(), Problem> {
         self.mixed_with(batch, mixed::UNSORTED)?
@@ -56,6 +90,23 @@ impl JournalWriter<'_> {
 
     fn share_temperature_hold(&self, [from, to]: [&Batch; 2], site: SiteId) -> Result<(), Problem> {
         self.temperature_holds(from, site)?.first().map_or(Ok(()), |(hold, _)| self.hold_all((to, site), hold))
+    }
+
+    /// Finds a temperature hold at each location that has both batches. If the goods of `wrong` show the number of `right`,
+    /// nobody there could tell the warm packs from the others.
+    pub(super) fn shared_temperature_holds(
+        &self,
+        [wrong, right]: [&Batch; 2],
+    ) -> Result<Vec<(SiteId, StoredHold)>, Problem> {
+        let mut found = Vec::new();
+        for site in wrong.sites(self.tx, self.booking.member)? {
+            if self.stock(right, site)?.units > 0 {
+                let mut holds =
+                    self.temperature_holds(wrong, site)?.into_iter().chain(self.temperature_holds(right, site)?);
+                found.extend(holds.next().map(|(hold, _)| (site, hold)));
+            }
+        }
+        Ok(found)
     }
 
     /// Holds a batch that has a surplus, if that may be the warm packs of a batch that it was mixed with.
@@ -71,7 +122,7 @@ impl JournalWriter<'_> {
     }
 
     /// Copies a temperature hold to all of a batch at a location, unless that has one.
-    fn hold_all(&self, (batch, site): (&Batch, SiteId), hold: &StoredHold) -> Result<(), Problem> {
+    pub(crate) fn hold_all(&self, (batch, site): (&Batch, SiteId), hold: &StoredHold) -> Result<(), Problem> {
         let units = self.stock(batch, site)?.units;
         if self.temperature_holds(batch, site)?.iter().all(|(_, held)| *held < units) {
             self.copy_hold((batch, site), hold, units)?;
@@ -183,3 +234,8 @@ pub(crate) fn mixed_batches(
 
 /// The possible batches that the records of a box do not show yet, each with the person who made the correction.
 pub(crate) const BOX_RECORDS_DUE: Table<(MemberId, PackId, Lot), String> = Table::new("stock-box-record-due");
+
+/// A member, a product, the journal's length at the correction, and the wrong and the right batch.
+type RetraceKey = (MemberId, ProductCode, u64, (Lot, Lot));
+
+pub(crate) const RETRACES_DUE: Table<RetraceKey, Json<RetraceDue>> = Table::new("stock-retrace-due");

@@ -64,10 +64,13 @@ impl WrongBatch<'_> {
         let arrival = Moment::of_entry(journal.tx, member, root)?;
         earlier.extend(before.into_iter().filter(|it| arrival.precedes(0, it.time_ms)));
         journal.add_possible(&earlier, &right.lot)?;
+        let shared_holds = journal.shared_temperature_holds([wrong, right])?;
         let restated =
             if is_certain { self.move_all(journal, &since)? } else { self.move_receipt(journal, &since, size)? };
+        shared_holds.iter().try_for_each(|(site, hold)| journal.hold_all((right, *site), hold))?;
         if is_certain {
             RENUMBERED.insert(journal.tx, &wrong.key(member), &(right.lot.clone(), journal.last_number()))?;
+            journal.request_retrace([wrong, right], &since)?;
         } else {
             journal.mix([wrong, right], MixSource::Receipt(root), &since)?;
         }
