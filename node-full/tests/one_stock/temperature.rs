@@ -531,6 +531,95 @@ async fn a_late_move_is_held_for_an_excursion_whichever_is_entered_first() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_late_move_out_of_the_refrigerator_reaches_the_stock_and_the_patients_after_it() {
+    let code = batch_code(&gtin(1), "L1");
+    let moved = |from, to, packs| json!({ "from": from, "to": to, "lines": [{ "code": code, "quantity": packs }] });
+    // The paper is for the ward itself, or for the store before that supplied the ward.
+    for (to, usable) in [("ICU", 40), ("store", 0)] {
+        for is_log_first in [true, false] {
+            let pharmacy = Pharmacy::new().await;
+            let staff = pharmacy.at(0);
+            staff.receive(json!(["Fridge", "store"].map(|at| counted(line(&code, at, 8, 60), 6)))).await;
+            pharmacy.at(7);
+            let path = as_of_now(&pharmacy.node, "/v1/stock/move");
+            pharmacy.at(8).post("/v1/stock/move", moved("store", "ICU", 2)).await;
+            let patient = pharmacy.dispense(9, &code, "ICU").await;
+            let (mut paper, mut result) = (moved("Fridge", to, 3), Value::Null);
+            if is_log_first {
+                result = pharmacy.at(10).post("/v1/readings/import", pharmacy.log(WARM)).await;
+                paper["lines"][0]["hold"] = staff.get("/v1/stock/quarantine").await["holds"][0]["id"].take();
+            }
+            pharmacy.at(11).post(&path, paper).await;
+            if !is_log_first {
+                result = pharmacy.at(12).post("/v1/readings/import", pharmacy.log(WARM)).await;
+            }
+            assert_eq!(staff.units(&gtin(1), "usable").await, usable, "{to} {is_log_first}");
+            assert_eq!(pharmacy.patients(&result).await, [patient].into(), "{to} {is_log_first}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_move_of_sound_stock_leaves_a_release_alone() {
+    let pharmacy = Pharmacy::new().await;
+    let (staff, code) = (pharmacy.at(0), batch_code(&gtin(1), "L1"));
+    staff.receive(json!(["Fridge", "store"].map(|at| counted(line(&code, at, 8, 60), 6)))).await;
+    let path = as_of_now(&pharmacy.node, "/v1/stock/move");
+    let result = pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    let hold = staff.get("/v1/stock/quarantine").await["holds"][0]["id"].take();
+    staff.post(&format!("/v1/stock/holds/{}/release", hold.as_str().unwrap()), json!({ "reason": "Stable" })).await;
+    pharmacy.dispense(10, &code, "Fridge").await;
+    staff.post(&path, json!({ "to": "ICU", "lines": [{ "code": code, "quantity": 2 }] })).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 110);
+    assert_eq!(pharmacy.patients(&result).await, BTreeSet::new());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_receipt_in_the_refrigerator_reaches_the_stock_that_has_left_it_since() {
+    let pharmacy = Pharmacy::new().await;
+    let (staff, code) = (pharmacy.at(0), batch_code(&gtin(1), "L1"));
+    let packs = |count| json!([counted(line(&code, "Fridge", 8, 60), count)]);
+    staff.receive(packs(1)).await;
+    let path = as_of_now(&pharmacy.node, "/v1/goods-in");
+    let first = pharmacy.dispense(7, &code, "Fridge").await;
+    pharmacy.at(8).receive(packs(3)).await;
+    let lines = [json!({ "code": code, "quantity": 3 })];
+    pharmacy.at(9).post("/v1/stock/move", json!({ "from": "Fridge", "to": "ICU", "lines": lines })).await;
+    let second = pharmacy.dispense(10, &code, "ICU").await;
+    let result = pharmacy.at(11).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 20);
+    pharmacy.at(12).post(&path, json!({ "lines": packs(4) })).await;
+    assert_eq!(staff.units(&gtin(1), "usable").await, 0);
+    assert_eq!(pharmacy.patients(&result).await, [first, second].into());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn warm_packs_that_a_count_finds_under_another_batch_are_traced_whichever_is_entered_first() {
+    let [wrong, right] = ["L1", "L2"].map(|lot| batch_code(&gtin(1), lot));
+    for steps in [["count", "import"], ["import", "count"]] {
+        let pharmacy = Pharmacy::new().await;
+        let staff = pharmacy.at(0);
+        let lines = [(&wrong, "Fridge", 3), (&right, "store", 2), (&right, "ICU", 5)];
+        staff.receive(json!(lines.map(|(code, at, packs)| counted(line(code, at, 8, 60), packs)))).await;
+        pharmacy
+            .at(7)
+            .post("/v1/stock/move", json!({ "from": "Fridge", "lines": [{ "code": wrong, "quantity": 3 }] }))
+            .await;
+        let patient = pharmacy.dispense(8, &right, "store").await;
+        pharmacy.dispense(9, &right, "ICU").await;
+        let mut result = Value::Null;
+        for (step, hour) in steps.into_iter().zip(10..) {
+            match step {
+                "import" => result = pharmacy.at(hour).post("/v1/readings/import", pharmacy.log(WARM)).await,
+                _ => _ = count_store(pharmacy.at(hour), [0, 4]).await,
+            }
+        }
+        assert_eq!(pharmacy.patients(&result).await, [patient].into(), "{steps:?}");
+        assert_eq!(staff.units(&gtin(1), "usable").await, 40, "{steps:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_report_has_the_units_that_patients_got_from_an_opened_pack() {
     let pharmacy = Pharmacy::new().await;
     let code = pack_code(&gtin(1), "L1", "S1");

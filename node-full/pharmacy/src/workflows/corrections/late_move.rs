@@ -1,12 +1,15 @@
 //! Enters a move of counted stock from paper.
 
-use crate::domain::stock::{
-    counted::{
-        service::{Booking, append_move, batch::Batch, location, requests, writer},
-        types::{EntryKind, JournalEntry, RequestLine, StockMoveRequest},
+use crate::{
+    domain::stock::{
+        counted::{
+            service::{Booking, append_move, batch::Batch, location, requests, writer},
+            types::{EntryKind, JournalEntry, RequestLine, StockMoveRequest},
+        },
+        late::LateEntry,
+        temperature::late::hold_if_spoiled,
     },
-    late::LateEntry,
-    temperature::late::hold_if_spoiled,
+    workflows::readings::service::retrace_move,
 };
 use medproof_ledger::node::Node;
 use medproof_platform::api::problem::Problem;
@@ -24,7 +27,8 @@ pub fn book(
         append_move(node, journal, to, &lines, Some(late))?;
         lines.iter().try_for_each(|line| {
             let batch = Batch::find(&journal.index, &line.product, &line.lot)?;
-            hold_if_spoiled(node, journal, (&batch, to), true, late)
+            hold_if_spoiled(node, journal, (&batch, to), true, late)?;
+            retrace_move(node, journal, &batch, late.time_ms)
         })
     })
 }

@@ -15,17 +15,18 @@ use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 
 /// Puts the goods on hold if their location has had an excursion since. For packs with serials, that is their batch.
+/// Returns true if it has.
 pub(crate) fn hold_if_spoiled(
     node: &Node,
     journal: &JournalWriter<'_>,
     (batch, site): (&Batch, SiteId),
     is_counted: bool,
     late: &LateEntry,
-) -> Result<(), Problem> {
+) -> Result<bool, Problem> {
     let member = journal.booking.member;
     let Batch { product, lot, .. } = batch;
     if !has_excursion(&journal.index, (member, Location::of_site(node, site)), product, late.time_ms)? {
-        return Ok(());
+        return Ok(false);
     }
     let new_hold = || Ok(StoredHold { note: Some(IMPORT_AGAIN.into()), ..journal.new_hold(HoldReason::Temperature)? });
     if is_counted {
@@ -34,12 +35,13 @@ pub(crate) fn hold_if_spoiled(
         StoredHold { lot: Some(lot.as_str().into()), ..new_hold()? }.save(journal.tx, member, product)?;
     }
     let late = LateEntry { reason: format!("{} · {IMPORT_AGAIN}", late.reason), ..late.clone() };
-    Ok(late.alert(
+    late.alert(
         journal.tx,
         (member, journal.booking.staff, journal.now),
         (product, Some(lot)),
         Code::NodeStockHeld.as_str(),
-    )?)
+    )?;
+    Ok(true)
 }
 
 const IMPORT_AGAIN: &str = "请重新导入该库位的温度记录 / Import this location's temperature log again";

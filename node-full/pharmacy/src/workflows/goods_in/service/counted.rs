@@ -81,7 +81,9 @@ fn hold_spoiled(node: &Node, journal: &JournalWriter<'_>, plan: &Plan, late: &La
     }
     for (product, lot, site, is_counted) in goods {
         let batch = Batch::find(&journal.index, product, lot)?;
-        hold_if_spoiled(node, journal, (&batch, site), is_counted, late)?;
+        if hold_if_spoiled(node, journal, (&batch, site), is_counted, late)? && is_counted {
+            journal.request_retrace([&batch; 2], late.time_ms, true)?;
+        }
     }
     Ok(())
 }

@@ -1,7 +1,8 @@
 //! Follows the counted stock of a batch from a monitored location through the journal.
 //!
 //! Counted units have no identity. So all units at a location share the past of any that were moved there, until that
-//! location has none left. Mixed batches count as one stock. Late entries and corrections count at the time when the goods really moved.
+//! location has none left. Mixed batches count as one stock. Units that a count finds in place of another batch
+//! share its past. Late entries and corrections count at the time when the goods really moved.
 
 use super::{
     counted,
@@ -16,8 +17,10 @@ use crate::{
                 batch::{Batch, signed},
                 corrections::{Correction, Moment},
                 journal::{self, BATCH_ENTRIES},
+                missing_holds::MAX_SURPLUS_AGE_MS,
                 mixes::mixed_batches,
                 restatement::without_cancelled,
+                writer::counted_batches,
             },
             types::{EntryKind, EntryUnits, JournalEntry},
         },
@@ -28,6 +31,7 @@ use crate::{
 use medproof_basics::{db::Readable, error::Result};
 use medproof_core::identity::{MemberId, Serial};
 use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 use std::collections::HashMap;
 
@@ -51,6 +55,15 @@ pub(super) struct BatchHistory<'a> {
     /// The index in `departures` of each dispensing.
     dispensings: HashMap<String, usize>,
     pub(super) departures: Vec<Departure>,
+    /// The counts that did not find units which had been at the monitored site.
+    pub(super) losses: Vec<Loss>,
+}
+
+/// Units that may have been counted, or dispensed, under another batch.
+pub(super) struct Loss {
+    site: u64,
+    time_ms: u64,
+    stays: Periods,
 }
 
 /// Units that left the counted stock.
@@ -68,7 +81,32 @@ impl<'a> BatchHistory<'a> {
         index: &LedgerIndex<'_>,
         (member, batch): (MemberId, &'a Batch),
         monitored: SiteId,
+        log @ (extent, _): (&'a Periods, &'a ReturnedStays),
+    ) -> std::result::Result<Self, Problem> {
+        let surpluses = surpluses(rows, (member, batch), extent)?;
+        let others =
+            if surpluses.is_empty() { Vec::new() } else { counted_batches(rows, index, member, &batch.product)? };
+        let mut swapped = Vec::new();
+        for other in others.iter().filter(|other| other.lot != batch.lot) {
+            for loss in BatchHistory::follow(rows, index, (member, other), monitored, log, &[])?.losses {
+                let is_near = |it: &&JournalEntry| {
+                    it.site == loss.site && it.time_ms.abs_diff(loss.time_ms) <= MAX_SURPLUS_AGE_MS
+                };
+                let found_ms = surpluses.iter().filter(is_near).map(|it| it.time_ms).max();
+                swapped.extend(found_ms.map(|time_ms| Loss { time_ms: time_ms.max(loss.time_ms), ..loss }));
+            }
+        }
+        Ok(Self::follow(rows, index, (member, batch), monitored, log, &swapped)?)
+    }
+
+    /// Like [`Self::read`]. The `swapped` units of other batches were among its own until their time.
+    fn follow(
+        rows: &impl Readable,
+        index: &LedgerIndex<'_>,
+        (member, batch): (MemberId, &'a Batch),
+        monitored: SiteId,
         (extent, returned): (&'a Periods, &'a ReturnedStays),
+        swapped: &[Loss],
     ) -> Result<Self> {
         let start_ms = extent.start_ms().unwrap_or(0);
         let contents = own::batch_contents(rows, index, &batch.key(member))?;
@@ -98,8 +136,13 @@ impl<'a> BatchHistory<'a> {
             ended_stays: Periods::default(),
             dispensings: HashMap::new(),
             departures: Vec::new(),
+            losses: Vec::new(),
         };
         for &(change, ref entry) in &entries {
+            for loss in swapped.iter().filter(|it| it.site == entry.site && entry.time_ms <= it.time_ms) {
+                let stays = history.stays.entry(entry.site).or_default();
+                *stays = stays.union(&loss.stays);
+            }
             let balance = balances.entry(entry.site).or_default();
             *balance += change;
             if change > 0 {
@@ -171,6 +214,9 @@ impl<'a> BatchHistory<'a> {
             self.ended_stays = self.ended_stays.union(&stays);
             self.stays.remove(&entry.site);
         }
+        if entry.kind == EntryKind::Adjustment && entry.details.dispensing.is_none() && !stays.is_empty() {
+            self.losses.push(Loss { site: entry.site, time_ms: entry.time_ms, stays: stays.clone() });
+        }
         let fate = match entry.kind {
             EntryKind::Dispense | EntryKind::Receipt if !entry.corrects_receipt() => StockFate::Dispensed,
             EntryKind::SupplierReturn => StockFate::SentOn,
@@ -205,6 +251,24 @@ impl<'a> BatchHistory<'a> {
         let stays = self.stays.get(&site).into_iter().flat_map(|stays| stays.within(0..end_ms));
         self.extent.intersection(&stays.collect())
     }
+}
+
+/// Lists the counts and shortfalls that have found more of a batch than the books had, since a log began.
+pub(super) fn surpluses(
+    rows: &impl Readable,
+    (member, batch): (MemberId, &Batch),
+    extent: &Periods,
+) -> Result<Vec<JournalEntry>> {
+    let mut found = Vec::new();
+    for entry in timeline(rows, (member, batch), extent.start_ms().unwrap_or(0))? {
+        if entry.kind == EntryKind::Adjustment
+            && entry.units.map_or(entry.change, |it| it.change) > 0
+            && Correction::of_entry(rows, member, entry.number)?.is_none()
+        {
+            found.push(entry);
+        }
+    }
+    Ok(found)
 }
 
 /// Lists the entries whose goods have moved since `since_ms`, with their real times.

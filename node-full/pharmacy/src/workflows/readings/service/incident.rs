@@ -47,12 +47,12 @@ pub(super) struct ExposedBatch {
     /// The part of `cause` that makes stock unusable.
     #[serde(default)]
     pub(super) unusable: Periods,
-    /// The doses that later corrections have traced to this stock, by their batch.
+    /// The doses that later entries have traced to this stock, by their batch.
     #[serde(default)]
     pub(super) retraced: BTreeMap<String, RetracedDoses>,
 }
 
-/// The doses of one batch that came from spoiled stock under another number.
+/// The doses of one batch that came from spoiled stock, although the import could not see it.
 #[derive(Default, Deserialize, Serialize)]
 pub(super) struct RetracedDoses {
     pub(super) times_ms: BTreeSet<u64>,

@@ -1,7 +1,7 @@
 //! Finds the stock that was at a location during a log, wherever it is now.
 
 use super::{
-    counted_history::{BatchHistory, ReturnedStays},
+    counted_history::{BatchHistory, ReturnedStays, surpluses},
     monitored::Monitored,
     periods::Periods,
 };
@@ -9,7 +9,7 @@ use crate::domain::{
     medicines::service::links,
     pack_history::{HistoryReader, has_loose_returns},
     stock::{
-        counted::service::{batch::Batch, mixes::mixed_batches},
+        counted::service::{batch::Batch, mixes::mixed_batches, writer::counted_batches},
         inventory::service::book::{Location, StockBook},
     },
 };
@@ -72,8 +72,17 @@ fn trace(
         let group = mixed_batches(&index, (member, &batch), since.0)?.into_iter().chain([batch]);
         batches.extend(group.map(|batch| (batch.key(member), batch)));
     }
-    for batch in batches.into_values() {
+    let mut seen: BTreeSet<_> = batches.keys().cloned().collect();
+    while let Some((_, batch)) = batches.pop_first() {
         let history = BatchHistory::read(book.rows(), &index, (member, &batch), site, log)?;
+        // A count may have found the lost units under a batch that the site never had.
+        if !history.losses.is_empty() {
+            for other in counted_batches(book.rows(), &index, member, &batch.product)? {
+                if seen.insert(other.key(member)) && !surpluses(book.rows(), (member, &other), extent)?.is_empty() {
+                    batches.insert(other.key(member), other);
+                }
+            }
+        }
         stock.extend(history.on_hand(node, book.rows(), &index)?);
         let products = links::products(&index, member, &batch.product)?;
         for departure in history.departures {

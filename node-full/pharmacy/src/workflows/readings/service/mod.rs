@@ -43,6 +43,7 @@ use medproof_rules::body::{Capacity, TemperatureRangeOverTime};
 pub use patients::{patients, recipients};
 pub use plan::preview;
 pub use retrace::retrace;
+pub(crate) use retrace::retrace_move;
 pub use series::{location_series, series};
 
 /// Returns the scanned pack or unit, which must be on the ledger.

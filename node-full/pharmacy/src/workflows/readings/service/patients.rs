@@ -3,7 +3,10 @@
 //! A dose of an affected batch is left out only with evidence: it was given earlier, or the books show that it came from
 //! other stock. So the list includes doses that another system reported without naming the pack.
 
-use super::incident::{EXPOSED, ExposedBatch};
+use super::{
+    incident::{EXPOSED, ExposedBatch},
+    retrace,
+};
 use crate::{
     domain::{
         medicines::service::links,
@@ -81,6 +84,7 @@ pub fn recipients(
     alert: &str,
     page: RecipientPage,
 ) -> Result<RecipientList, Problem> {
+    retrace(node)?;
     let book = StockBook::open(node, caller.member)?;
     let found = EXPOSED.get(book.rows(), &(caller.member, alert.to_owned()))?.zip(Alert::load(book.rows(), alert)?);
     let (batches, alert) = found.ok_or_else(|| Problem::new(Code::RequestNotFound).advise("advice.own-alerts"))?;

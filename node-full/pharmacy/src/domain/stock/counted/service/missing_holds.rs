@@ -8,7 +8,10 @@
 use super::{batch::Batch, corrections::Correction, held_units::HeldUnits, writer::JournalWriter};
 use crate::domain::{
     medicines::service::links,
-    restrictions::stock_holds::{self, StoredHold},
+    restrictions::{
+        stock_holds::{self, StoredHold},
+        types::HoldReason,
+    },
     stock::counted::types::{EntryKind, JournalEntry},
 };
 use medproof_basics::{
@@ -152,6 +155,12 @@ impl JournalWriter<'_> {
             let found = entry.units_at(self.stock(&other, site)?.contents.size()).unsigned_abs();
             let present = self.holds_at(&other, site)?;
             for (hold, held) in holds.iter().filter(|(hold, _)| hold.time_ms <= entry.time_ms) {
+                if hold.reason == HoldReason::Temperature {
+                    // Warm packs look like the others, so all of that batch shares their past.
+                    self.hold_all((&other, site), &hold.clone().unconfirmed())?;
+                    self.request_retrace([batch, &other], hold.time_ms, false)?;
+                    continue;
+                }
                 let is_copy = |it: &StoredHold| (it.reason, it.time_ms) == (hold.reason, hold.time_ms);
                 let copied = present.iter().filter(|(it, _)| is_copy(it)).map(|(_, units)| units).sum();
                 self.copy_hold(
@@ -250,4 +259,4 @@ type MissingKey = (MemberId, ProductCode, u64, String);
 
 const MISSING: Table<MissingKey, Json<MissingUnits>> = Table::new("stock-missing-hold");
 /// Maximum time by which the count that finds the units can precede the one that misses them.
-const MAX_SURPLUS_AGE_MS: u64 = 7 * 86_400_000;
+pub(crate) const MAX_SURPLUS_AGE_MS: u64 = 7 * 86_400_000;

@@ -5,7 +5,6 @@ use super::{
     corrections::{Moment, RECOUNTS, end_mixes},
     dispensing::Dispensing,
     held_units::HeldUnits,
-    journal::BATCH_ENTRIES,
     restatement::sites,
     writer::JournalWriter,
 };
@@ -18,25 +17,11 @@ use crate::domain::{
     },
     stock::counted::types::JournalEntry,
 };
-use medproof_basics::{
-    db::{Json, Table},
-    error::Result as NodeResult,
-};
-use medproof_core::identity::{Lot, MemberId, PackId, ProductCode};
+use medproof_basics::{db::Table, error::Result as NodeResult};
+use medproof_core::identity::{Lot, MemberId, PackId};
 use medproof_ledger::index::LedgerIndex;
 use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
-use serde::{Deserialize, Serialize};
-
-/// A correction that temperature alerts do not reflect yet.
-#[derive(Deserialize, Serialize)]
-pub(crate) struct RetraceDue {
-    /// The time from which the goods were under the wrong number.
-    pub(crate) since_ms: u64,
-    /// Whether the right batch had stock of its own meanwhile, so that staff may have confused the two.
-    pub(crate) is_shared: bool,
-    pub(crate) staff: String,
-}
 
 impl JournalWriter<'_> {
     /// Notes that units of `right` were among those of `wrong` during its entries `since`, and asks for a count of both.
@@ -47,7 +32,7 @@ impl JournalWriter<'_> {
         since: &[JournalEntry],
     ) -> Result<(), Problem> {
         self.add_possible(since, &right.lot)?;
-        self.request_retrace([wrong, right], since)?;
+        self.retrace_correction([wrong, right], since)?;
         for site in sites(since) {
             for batch in [wrong, right] {
                 if self.stock(batch, site)?.units > 0 {
@@ -61,24 +46,6 @@ impl JournalWriter<'_> {
         }
         changes::note(self.tx, self.booking.member, &right.product)?;
         Ok(end_mixes(self.tx, &wrong.key(self.booking.member), self.now.0)?)
-    }
-
-    /// Notes that temperature logs have not known that the entries `since` of `wrong` may be of `right`.
-    pub(super) fn request_retrace(&self, [wrong, right]: [&Batch; 2], since: &[JournalEntry]) -> Result<(), Problem> {
-        let Some(first) = since.first() else { return Ok(()) };
-        let member = self.booking.member;
-        let since_ms = Moment::time_of(self.tx, member, first)?;
-        // The view shows the books before this correction.
-        let before = self.index.view();
-        let newest = BATCH_ENTRIES.under(before, &right.key(member)).descending().first()?;
-        let is_shared =
-            newest.is_some_and(|(key, ())| key.3 > first.number) || !right.sites(before, member)?.is_empty();
-        let key = (member, wrong.product.clone(), self.last_number(), (wrong.lot.clone(), right.lot.clone()));
-        Ok(RETRACES_DUE.insert(
-            self.tx,
-            &key,
-            &RetraceDue { since_ms, is_shared, staff: self.booking.staff.to_owned() },
-        )?)
     }
 
     /// Spreads a temperature hold on `batch` to the unsorted batches at its location. The warm packs may show their number.
@@ -234,8 +201,3 @@ pub(crate) fn mixed_batches(
 
 /// The possible batches that the records of a box do not show yet, each with the person who made the correction.
 pub(crate) const BOX_RECORDS_DUE: Table<(MemberId, PackId, Lot), String> = Table::new("stock-box-record-due");
-
-/// A member, a product, the journal's length at the correction, and the wrong and the right batch.
-type RetraceKey = (MemberId, ProductCode, u64, (Lot, Lot));
-
-pub(crate) const RETRACES_DUE: Table<RetraceKey, Json<RetraceDue>> = Table::new("stock-retrace-due");

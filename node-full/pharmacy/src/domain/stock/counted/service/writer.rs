@@ -124,25 +124,34 @@ pub(crate) fn booked_under(
     (first..=last).map(|number| Ok(journal::entry(rows, member, number)?)).collect()
 }
 
+/// Lists the batches of a medicine that have entries, also those that are used up.
+pub(crate) fn counted_batches(
+    rows: &impl Readable,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+) -> Result<Vec<Batch>, Problem> {
+    let mut batches = Vec::new();
+    for code in links::products(index, member, product)? {
+        let entries = || BATCH_ENTRIES.under(rows, &(member, code.clone()));
+        let mut next = entries().first()?;
+        while let Some(((_, _, lot, _), ())) = next {
+            batches.push(Batch::find(index, &code, &lot)?);
+            next = entries().from(&(member, code.clone(), lot, u64::MAX)).first()?;
+        }
+    }
+    Ok(batches)
+}
+
 impl JournalWriter<'_> {
     /// Returns the stock at a location, including the entries appended so far.
     pub(crate) fn stock(&self, batch: &Batch, site: SiteId) -> Result<LineStock, Problem> {
         Ok(batch.stock(self.tx, &self.index, self.booking.member, site)?)
     }
 
-    /// Lists the batches of a medicine that have entries, also those that are used up.
+    /// Like [`counted_batches`], including the entries appended so far.
     pub(crate) fn counted_batches(&self, product: &ProductCode) -> Result<Vec<Batch>, Problem> {
-        let member = self.booking.member;
-        let mut batches = Vec::new();
-        for code in links::products(&self.index, member, product)? {
-            let entries = || BATCH_ENTRIES.under(self.tx, &(member, code.clone()));
-            let mut next = entries().first()?;
-            while let Some(((_, _, lot, _), ())) = next {
-                batches.push(Batch::find(&self.index, &code, &lot)?);
-                next = entries().from(&(member, code.clone(), lot, u64::MAX)).first()?;
-            }
-        }
-        Ok(batches)
+        counted_batches(self.tx, &self.index, self.booking.member, product)
     }
 
     /// Lists the entries of a batch that were booked from `since_ms` on, newest first.

@@ -70,7 +70,7 @@ impl WrongBatch<'_> {
         shared_holds.iter().try_for_each(|(site, hold)| journal.hold_all((right, *site), hold))?;
         if is_certain {
             RENUMBERED.insert(journal.tx, &wrong.key(member), &(right.lot.clone(), journal.last_number()))?;
-            journal.request_retrace([wrong, right], &since)?;
+            journal.retrace_correction([wrong, right], &since)?;
         } else {
             journal.mix([wrong, right], MixSource::Receipt(root), &since)?;
         }
