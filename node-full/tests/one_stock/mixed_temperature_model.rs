@@ -1,8 +1,9 @@
-//! Seeded moves and doses of counted packs, some booked under a wrong batch, around an excursion. The log and the
-//! correction come at any time.
+//! Seeded moves and doses of counted packs, some booked under a wrong batch, around an excursion. The log, the
+//! correction and the paper of a move come at any time.
 
 use super::{
     Staff, batch_code, gtin,
+    late::as_of_now,
     prescriptions::DISPENSE,
     temperature::{Pharmacy, WARM, counted, line},
     units,
@@ -14,6 +15,8 @@ use std::collections::BTreeSet;
 const LOCATIONS: [&str; 3] = ["store", "Fridge", "ICU"];
 /// Seeds in which staff take a warm pack for a cold one of the other number, before the correction.
 const CONFUSED_SEEDS: [u64; 5] = [46, 55, 84, 171, 222];
+/// A seed in which two holds overlap on the goods that are corrected.
+const OVERLAP_SEED: u64 = 191;
 
 /// A pack as it really is.
 #[derive(Clone, Copy, Debug)]
@@ -29,12 +32,14 @@ enum Step {
     Dose,
     Import,
     Correct,
+    LateMove,
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn warm_packs_under_a_wrong_batch_are_refused_and_their_patients_listed() {
     let mut exposed_total = 0;
-    for seed in (0..env_or("MEDPROOF_TEMPERATURE_SEEDS", 6)).chain(CONFUSED_SEEDS) {
+    let seeds = (0..env_or("MEDPROOF_TEMPERATURE_SEEDS", 6)).chain([OVERLAP_SEED]).map(|seed| (seed, seed % 2 == 1));
+    for (seed, has_paper) in seeds.chain(CONFUSED_SEEDS.map(|seed| (seed, false))) {
         let mut rng = SeededRng(seed);
         let pharmacy = Pharmacy::new().await;
         let staff = pharmacy.at(0);
@@ -60,6 +65,12 @@ async fn warm_packs_under_a_wrong_batch_are_refused_and_their_patients_listed() 
         while !later.is_empty() {
             steps.push(later.swap_remove(rng.below(later.len() as u64) as usize));
         }
+        pharmacy.at(7);
+        let paper = (as_of_now(&pharmacy.node, "/v1/stock/move"), ["store", "ICU"][seed as usize / 2 % 2]);
+        if let Some(pack) = packs.iter_mut().find(|pack| pack.is_warm && has_paper) {
+            pack.location = paper.1;
+            steps.insert(rng.below(steps.len() as u64 + 1) as usize, Step::LateMove);
+        }
         let (mut exposed, mut result) = (BTreeSet::new(), Value::Null);
         for (step, hour) in steps.into_iter().zip(8..) {
             let staff = pharmacy.at(hour);
@@ -67,6 +78,7 @@ async fn warm_packs_under_a_wrong_batch_are_refused_and_their_patients_listed() 
                 Step::Move => move_pack(staff, &mut packs, &mut rng).await,
                 Step::Import => result = staff.post("/v1/readings/import", pharmacy.log(WARM)).await,
                 Step::Correct => _ = staff.amend(&receipt, json!({ "lot": "L2" })).await,
+                Step::LateMove => enter_paper(staff, &paper).await,
                 Step::Dose => {
                     let at = rng.below(packs.len() as u64) as usize;
                     if let Some(patient) = dispense(staff, packs[at]).await {
@@ -102,6 +114,16 @@ async fn move_pack(staff: Staff<'_>, packs: &mut [Pack], rng: &mut SeededRng) {
     let goods = json!({ "product": gtin(1), "lot": rows[rng.below(rows.len() as u64) as usize]["lot"], "quantity": 1 });
     staff.post("/v1/stock/move", json!({ "from": pack.location, "to": to, "lines": [goods] })).await;
     pack.location = to;
+}
+
+/// Enters the move of a pack out of the refrigerator, under a batch number that the books have there.
+async fn enter_paper(staff: Staff<'_>, (path, to): &(String, &str)) {
+    let rows = balances(staff, "Fridge").await;
+    let row = rows.first().unwrap();
+    let holds = staff.get("/v1/stock/quarantine").await["holds"].take();
+    let hold = holds.as_array().unwrap().iter().find(|it| it["site"] == row["site"] && it["lot"] == row["lot"]);
+    let goods = json!({ "product": gtin(1), "lot": row["lot"], "quantity": 1, "hold": hold.map(|it| &it["id"]) });
+    staff.post(path, json!({ "from": "Fridge", "to": to, "lines": [goods] })).await;
 }
 
 async fn balances(staff: Staff<'_>, location: &str) -> Vec<Value> {

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     domain::{
-        medicines::service::links,
+        medicines::service::{links, own::BatchKey},
         restrictions::types::HoldReason,
         stock::counted::{
             service::{
@@ -52,13 +52,13 @@ enum Scope {
 pub fn retrace(node: &Node) -> Result<(), NodeError> {
     for row in RETRACES_DUE.all(&node.view()) {
         let (key, due) = row?;
-        let (member, product, _, lots) = &key;
+        let (_, one @ (member, ..), other) = &key;
         let booking = Booking { member: *member, staff: &due.staff, request: Digest::ZERO };
         let done = writer::commit(node, booking, EntryKind::Adjustment, |journal| {
             if RETRACES_DUE.contains(journal.tx, &key)? {
-                let find = |lot| Batch::find(&journal.index, product, lot);
+                let find = |(_, product, lot): &BatchKey| Batch::find(&journal.index, product, lot);
                 let scope = if due.needs_holds { Scope::All } else { Scope::Patients };
-                update_alerts(node, journal, &[find(&lots.0)?, find(&lots.1)?], due.since_ms, scope)?;
+                update_alerts(node, journal, &[find(one)?, find(other)?], due.since_ms, scope)?;
             }
             Ok(RETRACES_DUE.remove(journal.tx, &key)?)
         });

@@ -121,7 +121,7 @@ impl JournalWriter<'_> {
             let details = EntryDetails { reason: Some(SHORTFALL_REASON.to_owned()), ..EntryDetails::default() };
             self.append(EntryKind::Adjustment, batch, site, lacking, details)?;
         }
-        let number = self.append(entry.kind, batch, site, change, entry.details.clone())?;
+        let number = self.append_entry(entry.kind, (batch, site), change, entry.details.clone(), false)?;
         if let Some(mut dispensing) = dispensing.filter(|it| it.newest_entry() == entry.number) {
             dispensing.corrected_entry = Some(number);
             dispensing.save(self.tx)?;

@@ -1,12 +1,11 @@
 //! Notes the entries that change which stock a temperature log was about. The workflow for readings traces it again.
 
 use super::{batch::Batch, corrections::Moment, journal::BATCH_ENTRIES, writer::JournalWriter};
-use crate::domain::stock::counted::types::JournalEntry;
+use crate::domain::{medicines::service::own::BatchKey, stock::counted::types::JournalEntry};
 use medproof_basics::{
     db::{Json, Table},
     error::Result,
 };
-use medproof_core::identity::{Lot, MemberId, ProductCode};
 use serde::{Deserialize, Serialize};
 
 /// A change that temperature alerts do not reflect yet.
@@ -22,7 +21,7 @@ pub(crate) struct RetraceDue {
 impl JournalWriter<'_> {
     /// Asks to trace two batches again, or one that is given twice.
     pub(crate) fn request_retrace(&self, [one, other]: [&Batch; 2], since_ms: u64, needs_holds: bool) -> Result {
-        let key = (self.booking.member, one.product.clone(), self.last_number(), (one.lot.clone(), other.lot.clone()));
+        let key = (self.last_number(), one.key(self.booking.member), other.key(self.booking.member));
         let needs_holds = needs_holds || RETRACES_DUE.get(self.tx, &key)?.is_some_and(|it| it.needs_holds);
         RETRACES_DUE.insert(self.tx, &key, &RetraceDue { since_ms, needs_holds, staff: self.booking.staff.to_owned() })
     }
@@ -40,7 +39,5 @@ impl JournalWriter<'_> {
     }
 }
 
-/// A member, a product, the journal's length at the change, and the two batches.
-type RetraceKey = (MemberId, ProductCode, u64, (Lot, Lot));
-
-pub(crate) const RETRACES_DUE: Table<RetraceKey, Json<RetraceDue>> = Table::new("stock-retrace-due");
+/// The changes, by the journal's length then and their two batches.
+pub(crate) const RETRACES_DUE: Table<(u64, BatchKey, BatchKey), Json<RetraceDue>> = Table::new("stock-retrace-due");

@@ -185,7 +185,8 @@ impl WrongBatch<'_> {
         journal.half_shift((self.wrong, site), (entry, gone), self.reason)?;
         let holds = journal.holds_at(self.wrong, site)?;
         journal.limit_holds(self.wrong, site, before.units - taken.unsigned_abs())?;
-        let cancellation = journal.append(EntryKind::Receipt, self.wrong, site, -units, details)?;
+        // Holds that may overlap can still add up to more than is left.
+        let cancellation = journal.append_entry(EntryKind::Receipt, (self.wrong, site), -units, details, false)?;
         let repetition = journal.append(EntryKind::Receipt, self.right, site, units, entry.details.clone())?;
         for (units, details) in shortfalls {
             journal.append(EntryKind::Adjustment, self.right, site, -units, details)?;
