@@ -560,6 +560,72 @@ async fn a_late_move_out_of_the_refrigerator_reaches_the_stock_and_the_patients_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn late_moves_through_the_refrigerator_raise_an_alert_for_a_batch_that_the_log_did_not_see() {
+    for is_counted in [false, true] {
+        let pharmacy = Pharmacy::new().await;
+        let (staff, code) = (pharmacy.at(0), batch_code(&gtin(1), "L2"));
+        staff.receive(json!([counted(line(&batch_code(&gtin(1), "L1"), "ICU", 8, 60), 1)])).await;
+        staff.receive(json!([counted(line(&code, "ICU", 8, 60), 6), counted(line(&code, "store", 8, 60), 2)])).await;
+        let papers = [(1, "ICU", "Fridge"), (7, "Fridge", "store")].map(|(hour, from, to)| {
+            pharmacy.at(hour);
+            (as_of_now(&pharmacy.node, "/v1/stock/move"), from, to)
+        });
+        let patient = pharmacy.dispense(8, &code, "store").await;
+        assert_eq!(pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await["alert"], Value::Null);
+        if is_counted {
+            count_store(pharmacy.at(10), [0, 5]).await;
+        }
+        for (path, from, to) in papers {
+            let hold = pharmacy.at(11).get("/v1/stock/quarantine").await["holds"][0]["id"].clone();
+            let lines = [json!({ "code": code, "quantity": 4, "hold": hold })];
+            staff.post(&path, json!({ "from": from, "to": to, "lines": lines })).await;
+        }
+        assert_eq!(staff.units(&gtin(1), "usable").await, 30, "{is_counted}");
+        assert_eq!(pharmacy.patients(&open_alert(staff).await).await, [patient].into(), "{is_counted}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_dose_of_a_corrected_batch_joins_the_alert_and_reopens_it() {
+    let pharmacy = Pharmacy::new().await;
+    let (staff, wrong) = (pharmacy.at(0), batch_code(&gtin(1), "L1"));
+    staff.receive(json!([counted(line(&wrong, "Fridge", 8, 60), 3)])).await;
+    let receipt = staff.receive(json!([counted(line(&wrong, "Fridge", 8, 60), 4)])).await;
+    let patient = pharmacy.at(5).patient().await;
+    let path = as_of_now(&pharmacy.node, "/v1/dispensings");
+    let result = pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    let outcome = format!("/v1/alerts/{}", result["alert"].as_str().unwrap());
+    staff.post(&outcome, json!({ "outcome": "technical" })).await;
+    staff.amend(&receipt, json!({ "lot": "L2" })).await;
+    assert_eq!(open_alert(staff).await["alert"], Value::Null);
+    let dose = json!({ "patient": patient, "code": batch_code(&gtin(1), "L2"), "location": "Fridge" });
+    pharmacy.at(10).post(&path, with(dose, "quantity", units(10))).await;
+    assert_eq!(pharmacy.patients(&result).await, [patient].into());
+    assert_eq!(open_alert(staff).await["alert"], result["alert"]);
+}
+
+/// Finds the newest temperature alert without an outcome, and names it as an import does.
+async fn open_alert(staff: Staff<'_>) -> Value {
+    let alerts = staff.get("/v1/alerts").await["alerts"].take();
+    let is_open = |it: &&Value| it["code"] == "node.stock.temperature" && it["outcome"].is_null();
+    json!({ "alert": alerts.as_array().unwrap().iter().find(is_open).map(|it| &it["id"]) })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_surplus_holds_its_whole_location_if_warm_packs_of_its_batch_are_missing() {
+    let pharmacy = Pharmacy::new().await;
+    let (staff, code) = (pharmacy.at(0), batch_code(&gtin(1), "L2"));
+    staff.receive(json!([counted(line(&batch_code(&gtin(1), "L1"), "ICU", 8, 60), 1)])).await;
+    staff.receive(json!(["Fridge", "store"].map(|at| counted(line(&code, at, 8, 60), 4)))).await;
+    pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
+    let number = staff.post("/v1/stocktakes", json!({ "location": "Fridge" })).await["number"].take();
+    let found = [json!({ "product": gtin(1), "lot": "L2", "quantity": 2 })];
+    staff.post(&format!("/v1/stocktakes/{number}/count"), json!({ "batches": found })).await;
+    staff.post(&format!("/v1/stocktakes/{number}/approve"), json!({ "reason": "Counted" })).await;
+    assert_eq!(count_store(pharmacy.at(10), [0, 6]).await, 60);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_late_move_of_sound_stock_leaves_a_release_alone() {
     let pharmacy = Pharmacy::new().await;
     let (staff, code) = (pharmacy.at(0), batch_code(&gtin(1), "L1"));

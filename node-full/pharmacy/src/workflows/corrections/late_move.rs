@@ -9,7 +9,7 @@ use crate::{
         late::LateEntry,
         temperature::late::hold_if_spoiled,
     },
-    workflows::readings::service::retrace_move,
+    workflows::readings::service::{retrace, retrace_move},
 };
 use medproof_ledger::node::Node;
 use medproof_platform::api::problem::Problem;
@@ -23,12 +23,14 @@ pub fn book(
 ) -> Result<Vec<JournalEntry>, Problem> {
     let lines = requests::resolve_leaving(node, booking, request.from.as_deref(), &request.lines)?;
     let to = location(node, booking.member, request.to.as_deref())?;
-    writer::commit(node, booking, EntryKind::Move, |journal| {
+    let entries = writer::commit(node, booking, EntryKind::Move, |journal| {
         append_move(node, journal, to, &lines, Some(late))?;
         lines.iter().try_for_each(|line| {
             let batch = Batch::find(&journal.index, &line.product, &line.lot)?;
             hold_if_spoiled(node, journal, (&batch, to), true, late)?;
-            retrace_move(node, journal, &batch, late.time_ms)
+            retrace_move(node, journal, (&batch, to), late.time_ms)
         })
-    })
+    })?;
+    retrace(node)?;
+    Ok(entries)
 }

@@ -15,7 +15,7 @@ use medproof_platform::api::problem::Problem;
 use medproof_rules::body::SiteId;
 
 /// Puts the goods on hold if their location has had an excursion since. For packs with serials, that is their batch.
-/// Returns true if it has.
+/// Returns true if it has. The log is then applied to counted stock again, but staff must import it for such packs.
 pub(crate) fn hold_if_spoiled(
     node: &Node,
     journal: &JournalWriter<'_>,
@@ -28,13 +28,14 @@ pub(crate) fn hold_if_spoiled(
     if !has_excursion(&journal.index, (member, Location::of_site(node, site)), product, late.time_ms)? {
         return Ok(false);
     }
-    let new_hold = || Ok(StoredHold { note: Some(IMPORT_AGAIN.into()), ..journal.new_hold(HoldReason::Temperature)? });
+    let mut late = late.clone();
     if is_counted {
-        hold_on_hand(journal, batch, &[site], new_hold)?;
+        hold_on_hand(journal, batch, &[site], || journal.new_hold(HoldReason::Temperature))?;
     } else {
-        StoredHold { lot: Some(lot.as_str().into()), ..new_hold()? }.save(journal.tx, member, product)?;
+        let (lot, note) = (Some(lot.as_str().into()), Some(IMPORT_AGAIN.into()));
+        StoredHold { lot, note, ..journal.new_hold(HoldReason::Temperature)? }.save(journal.tx, member, product)?;
+        late.reason = format!("{} · {IMPORT_AGAIN}", late.reason);
     }
-    let late = LateEntry { reason: format!("{} · {IMPORT_AGAIN}", late.reason), ..late.clone() };
     late.alert(
         journal.tx,
         (member, journal.booking.staff, journal.now),

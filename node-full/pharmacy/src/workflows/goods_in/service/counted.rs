@@ -11,6 +11,7 @@ use crate::{
             counted::service::{
                 Arrival, BookedLine, Delivery, append_receipt,
                 batch::{Amount, Batch},
+                retraces::RetraceGap,
                 writer::JournalWriter,
             },
             late::{LATE_REQUESTS, LateEntry},
@@ -82,7 +83,7 @@ fn hold_spoiled(node: &Node, journal: &JournalWriter<'_>, plan: &Plan, late: &La
     for (product, lot, site, is_counted) in goods {
         let batch = Batch::find(&journal.index, product, lot)?;
         if hold_if_spoiled(node, journal, (&batch, site), is_counted, late)? && is_counted {
-            journal.request_retrace([&batch; 2], late.time_ms, true)?;
+            journal.retrace_arrival(&batch, late.time_ms, RetraceGap::Holds)?;
         }
     }
     Ok(())

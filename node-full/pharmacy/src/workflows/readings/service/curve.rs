@@ -44,7 +44,12 @@ impl Curve {
                 None => timed.push(day),
             }
         }
-        Self { covered: Periods::of_readings(&timed), timed: flatten(&timed), untimed }
+        Self { untimed, ..Self::of_readings(&timed) }
+    }
+
+    /// Joins the readings of several logs.
+    pub(super) fn of_readings(readings: &[Reading]) -> Self {
+        Self { covered: Periods::of_readings(readings), timed: flatten(readings), untimed: Vec::new() }
     }
 
     /// Returns the part of the curve that is outside `limits`.

@@ -81,13 +81,8 @@ impl LoggerFile {
             .union(&gaps)
             .union(&long_pauses(&log));
         log.alarms.retain(|alarm| window.overlaps(period_ms(&alarm.period)));
-        let is_off_scale = |reading: &&TemperatureRangeOverTime| {
-            [reading.lowest_decicelsius, reading.highest_decicelsius]
-                .iter()
-                .any(|value| i32::from(value.abs()) * 100 == OFF_SCALE_MILLICELSIUS)
-        };
         Ok(Self {
-            off_scale: Periods::of_readings(readings.iter().filter(is_off_scale)),
+            off_scale: off_scale(&readings),
             curve,
             readings,
             range,
@@ -96,6 +91,23 @@ impl LoggerFile {
             measurements: log.samples.len() + log.spans.len(),
             skipped_rows: log.skipped_rows,
             stated_zone: log.zone.map(|zone| Timestamp::UNIX_EPOCH.to_zoned_datetime(zone).strftime("%:Q").to_string()),
+        })
+    }
+
+    /// Builds a log from a location's stored readings, unless it has none. Their gaps and alarms have been reported.
+    pub(super) fn stored(readings: &[TemperatureRangeOverTime]) -> Option<Self> {
+        let curve = Curve::of_readings(readings);
+        let readings = curve.readings(&Periods::always());
+        Some(Self {
+            range: readings.iter().map(TemperaturePeriod::of).reduce(TemperaturePeriod::union)?,
+            off_scale: off_scale(&readings),
+            measurements: readings.len(),
+            curve,
+            readings,
+            unknown: Periods::default(),
+            alarms: Vec::new(),
+            skipped_rows: Vec::new(),
+            stated_zone: None,
         })
     }
 
@@ -125,6 +137,13 @@ impl LoggerFile {
             alert: None,
         }
     }
+}
+
+fn off_scale(readings: &[TemperatureRangeOverTime]) -> Periods {
+    let is_off_scale = |value: i16| i32::from(value.abs()) * 100 == OFF_SCALE_MILLICELSIUS;
+    Periods::of_readings(
+        readings.iter().filter(|it| is_off_scale(it.lowest_decicelsius) || is_off_scale(it.highest_decicelsius)),
+    )
 }
 
 /// Returns the pauses that are gaps however rarely the log has a row, unless its extremes cover them.

@@ -7,9 +7,9 @@ use super::{
     assessment::{Assessment, range},
     counted,
     counted_history::BatchHistory,
-    file,
+    file::{self, LoggerFile},
     handled::HANDLED,
-    incident, is_quarantined, ledger,
+    incident, is_quarantined, ledger, limits,
     monitored::Stock,
     periods::Periods,
     plan::Plan,
@@ -22,14 +22,18 @@ use crate::{
             types::{BatchReference, HoldReason},
         },
         scanned::item_name,
-        stock::counted::{
-            service::{
-                Booking,
-                batch::Batch,
-                book_holds::hold_on_hand,
-                writer::{self, JournalWriter},
+        stock::{
+            counted::{
+                service::{
+                    Booking,
+                    batch::Batch,
+                    book_holds::hold_on_hand,
+                    location,
+                    writer::{self, JournalWriter},
+                },
+                types::EntryKind,
             },
-            types::EntryKind,
+            inventory::service::{book::Location, wards},
         },
     },
     workflows::{
@@ -38,14 +42,14 @@ use crate::{
     },
 };
 use medproof_basics::{code::Code, db::Transaction, error, identifiers::product_text};
-use medproof_core::hash::Digest;
+use medproof_core::{hash::Digest, identity::ProductCode};
 use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node};
 use medproof_lists::printed_code;
 use medproof_platform::{
     api::problem::Problem,
     submit::{Submitter, call::MemberRequest},
 };
-use medproof_rules::body::TemperatureRangeOverTime;
+use medproof_rules::body::{SiteId, TemperatureRangeOverTime};
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::block_in_place;
 
@@ -60,7 +64,7 @@ pub async fn import(
     let node = submitter.node;
     let mut plan = block_in_place(|| Plan::new(node, &call, request, file::read(request)?))?;
     plan.question.take().map_or(Ok(()), Err)?;
-    let (mut recorded, held_batches) = block_in_place(|| update_books(node, &call, &mut plan))?;
+    let (mut recorded, held_batches) = block_in_place(|| update_books(node, &call.caller.subject, &mut plan))?;
     let on_ledger = record_on_ledger(submitter, call, &plan).await;
     let quarantined = quarantine(submitter, call, &plan).await;
     let (result, alert) = block_in_place(|| {
@@ -73,14 +77,34 @@ pub async fn import(
     Ok(ReadingsImportResult { recorded: recorded.len(), quarantined, held_batches, alert, ..result })
 }
 
-/// Holds counted stock, and stores the readings that stay on the node. Returns the new readings and the held batches.
-fn update_books(
+/// Applies the stored readings of every location to a medicine again, because an entry has changed where it was at
+/// `time_ms`. Like a repeated import, this acts only on what is new.
+pub(super) fn apply_stored(
     node: &Node,
-    call: &MemberRequest<'_>,
-    plan: &mut Plan,
-) -> Result<(Readings, Vec<BatchReference>), Problem> {
-    let member = call.caller.member;
-    let booking = Booking { member, staff: &call.caller.subject, request: Digest::ZERO };
+    booking: Booking<'_>,
+    product: &ProductCode,
+    time_ms: u64,
+) -> Result<(), Problem> {
+    let (member, view) = (booking.member, node.view());
+    let index = LedgerIndex::new(&view);
+    let wards = wards::list(&view, member)?.into_iter().map(|ward| SiteId(ward.site));
+    for site in wards.chain([location::store(node)]) {
+        let owner = (member, Location::of_site(node, site));
+        let readings = storage::since(&view, owner, time_ms)?;
+        let limits = limits::of_product(&index, member, product)?;
+        let has_excursion = limits.is_some_and(|limits| readings.iter().any(|it| it.is_out_of_range(&limits)));
+        let Some(file) = has_excursion.then(|| LoggerFile::stored(&readings)).flatten() else { continue };
+        let mut plan = Plan::stored(node, (member, product), site, file)?;
+        update_books(node, booking.staff, &mut plan)?;
+        incident::report(node, booking.staff, &plan, &[], &plan.result(&index)?)?;
+    }
+    Ok(())
+}
+
+/// Holds counted stock, and stores the readings that stay on the node. Returns the new readings and the held batches.
+fn update_books(node: &Node, staff: &str, plan: &mut Plan) -> Result<(Readings, Vec<BatchReference>), Problem> {
+    let member = plan.assessor.member;
+    let booking = Booking { member, staff, request: Digest::ZERO };
     let mut recorded = Readings::new();
     let mut held = Vec::new();
     node.db().write(member, |tx| mark_departed(node, tx, plan))?;
@@ -98,7 +122,7 @@ fn update_books(
             Ok(())
         })?;
     }
-    if let Some(location) = plan.assessor.location {
+    if let Some(location) = plan.assessor.location.filter(|_| !plan.is_stored) {
         let store =
             |tx: &Transaction<'_>| storage::add(tx, OF_LOCATIONS, &(member, location), &plan.assessor.file.readings);
         recorded = node.db().write(OF_LOCATIONS.name(), store)?.into_iter().collect();
@@ -155,7 +179,12 @@ fn update_batch(node: &Node, journal: &JournalWriter<'_>, plan: &mut Plan, batch
     let stock = plan.assessor.assess(*tx, index, stock)?;
     for one in stock.iter().filter(|one| one.needs_hold) {
         if let Stock::Counted(site) = one.monitored.stock {
-            hold_on_hand(journal, batch, &[site], || journal.new_hold(HoldReason::Temperature))?;
+            let new_hold = || journal.new_hold(HoldReason::Temperature);
+            if plan.is_stored {
+                journal.hold_all((batch, site), &new_hold()?.unconfirmed())?;
+            } else {
+                hold_on_hand(journal, batch, &[site], new_hold)?;
+            }
             note_hold(tx, one)?;
         }
     }

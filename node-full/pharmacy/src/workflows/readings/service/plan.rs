@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     domain::{
-        medicines::service::own,
+        medicines::service::{links, own},
         stock::{
             counted::service::{journal::Head, location},
             inventory::service::book::{Location, StockBook},
@@ -24,6 +24,7 @@ use crate::{
     },
 };
 use medproof_basics::{error, identifiers::product_text, messages::Language};
+use medproof_core::identity::{MemberId, ProductCode};
 use medproof_ledger::{index::LedgerIndex, items::CanonicalItem, node::Node};
 use medproof_lists::{Code as ListCode, ListError, LogField, MappedLog};
 use medproof_platform::{
@@ -47,6 +48,8 @@ pub(super) struct Plan {
     pub(super) question: Option<Problem>,
     /// The number of journal entries that the plan has seen.
     pub(super) journal_count: u64,
+    /// Whether the log is the location's stored readings, and no new file.
+    pub(super) is_stored: bool,
     unread_columns: Vec<String>,
 }
 
@@ -123,7 +126,34 @@ impl Plan {
             returned,
             journal_count: Head::read(book.rows(), member)?.count,
             question: question.map(|error| to_node_error(&error).into()),
+            is_stored: false,
             unread_columns: unread.map(|column| column.name).collect(),
+        })
+    }
+
+    /// Assesses the stock of one medicine by the stored readings of `site`.
+    pub(super) fn stored(
+        node: &Node,
+        (member, product): (MemberId, &ProductCode),
+        site: SiteId,
+        file: LoggerFile,
+    ) -> Result<Self, Problem> {
+        let book = StockBook::open(node, member)?;
+        let (mut monitored, returned) = located::stock(node, &book, (member, site), &file.extent())?;
+        let products = links::products(&book.index(), member, product)?;
+        monitored.retain(|one| one.goods.as_ref().is_some_and(|it| products.contains(&it.product)));
+        let mut assessor = Assessor::new(file, member, Some(Location::of_site(node, site)), false);
+        let stock = assessor.assess(book.rows(), &book.index(), monitored)?;
+        let journal_count = Head::read(book.rows(), member)?.count;
+        Ok(Self {
+            assessor,
+            site: Some(site),
+            stock,
+            returned,
+            question: None,
+            journal_count,
+            is_stored: true,
+            unread_columns: Vec::new(),
         })
     }
 

@@ -2,6 +2,7 @@
 
 use super::{
     counted_history::{BatchHistory, ReturnedStays},
+    import::apply_stored,
     incident::{EXPOSED, ExposedBatch, RetracedDoses},
     monitored::Stock,
 };
@@ -15,7 +16,7 @@ use crate::{
                 batch::Batch,
                 dispensing::RENUMBERED,
                 mixes::mixed_batches,
-                retraces::RETRACES_DUE,
+                retraces::{RETRACES_DUE, RetraceGap},
                 writer::{self, JournalWriter},
             },
             types::EntryKind,
@@ -23,29 +24,32 @@ use crate::{
     },
     workflows::readings::types::StockFate,
 };
-use medproof_basics::{alert::Alert, code::Code, db::Readable, error::NodeError};
+use medproof_basics::{
+    alert::{Alert, storage},
+    code::Code,
+    db::{Readable, Table},
+    error::NodeError,
+};
 use medproof_core::hash::Digest;
 use medproof_ledger::node::Node;
 use medproof_platform::api::{names, problem::Problem};
 use medproof_rules::body::SiteId;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// The part of a batch that the books trace to an alert.
 #[derive(Default)]
 struct Traced {
-    /// The base units at each site whose stock must not be used.
-    stock: BTreeMap<u64, u64>,
+    /// The sites whose stock must not be used.
+    sites: BTreeSet<u64>,
     doses: RetracedDoses,
 }
 
-/// The stock that a new trace puts on hold.
+/// The part of a new trace that counts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Scope {
-    /// None of it.
-    Patients,
-    /// The stock that the open booking has affected. Other stock has been held, and may have been set aside or released.
-    Booking,
-    All,
+    Gap(RetraceGap),
+    /// The changes by an open move to this site. Other stock has been held, and may have been set aside or released.
+    Move(SiteId),
 }
 
 /// Brings the holds and the patient lists of temperature alerts up to date with the changes since the last call.
@@ -54,27 +58,40 @@ pub fn retrace(node: &Node) -> Result<(), NodeError> {
         let (key, due) = row?;
         let (_, one @ (member, ..), other) = &key;
         let booking = Booking { member: *member, staff: &due.staff, request: Digest::ZERO };
-        let done = writer::commit(node, booking, EntryKind::Adjustment, |journal| {
+        let update = |journal: &mut JournalWriter<'_>| {
             if RETRACES_DUE.contains(journal.tx, &key)? {
                 let find = |(_, product, lot): &BatchKey| Batch::find(&journal.index, product, lot);
-                let scope = if due.needs_holds { Scope::All } else { Scope::Patients };
-                update_alerts(node, journal, &[find(one)?, find(other)?], due.since_ms, scope)?;
+                update_alerts(node, journal, &[find(one)?, find(other)?], due.since_ms, Scope::Gap(due.gap))?;
             }
             Ok(RETRACES_DUE.remove(journal.tx, &key)?)
-        });
+        };
+        let applied = if due.has_moved { apply_stored(node, booking, &one.1, due.since_ms) } else { Ok(()) };
+        let done = applied.and_then(|()| writer::commit(node, booking, EntryKind::Adjustment, update));
         done.map_err(|error| NodeError::new(error.known().unwrap_or(Code::NodeStore)))?;
     }
-    Ok(())
+    REOPENINGS_DUE.all(&node.view()).keys().try_for_each(|id| reopen(node, &id?))
+}
+
+/// Puts an alert back among the open ones.
+fn reopen(node: &Node, id: &String) -> Result<(), NodeError> {
+    node.db().write(storage::SCOPE, |tx| {
+        if let Some(mut alert) = Alert::load(tx, id)?.filter(|alert| alert.outcome.is_some()) {
+            alert.earlier.extend(alert.outcome.take());
+            alert.save(tx)?;
+        }
+        REOPENINGS_DUE.remove(tx, id)
+    })
 }
 
 /// Like [`retrace`], for a move that `journal` has just dated back to `time_ms`.
 pub(crate) fn retrace_move(
     node: &Node,
     journal: &JournalWriter<'_>,
-    batch: &Batch,
+    (batch, to): (&Batch, SiteId),
     time_ms: u64,
 ) -> Result<(), Problem> {
-    update_alerts(node, journal, std::slice::from_ref(batch), time_ms, Scope::Booking)
+    journal.retrace_arrival(batch, time_ms, RetraceGap::EarlierDoses)?;
+    update_alerts(node, journal, std::slice::from_ref(batch), time_ms, Scope::Move(to))
 }
 
 fn update_alerts(
@@ -90,10 +107,9 @@ fn update_alerts(
     for key in EXPOSED.under(journal.index.view(), &member).keys() {
         let key = key?;
         // Anything that happened after the import has met its holds.
-        if Alert::load(journal.tx, &key.1)?.is_none_or(|alert| alert.time_ms < since_ms) {
-            continue;
-        }
+        let Some(alert) = Alert::load(journal.tx, &key.1)?.filter(|alert| alert.time_ms >= since_ms) else { continue };
         let mut batches = EXPOSED.require(journal.tx, &key)?;
+        let listed = count_doses(&batches);
         for exposed in &mut batches {
             let Some(site) = exposed.site.map(SiteId) else { continue };
             if !products.contains(&names::product(&exposed.product)?) {
@@ -102,13 +118,24 @@ fn update_alerts(
             let related = related_batches(journal, exposed)?;
             if related.iter().any(is_changed) {
                 for batch in related.iter().filter(|it| !is_changed(it)).chain(changed) {
-                    update_batch(node, journal, (exposed, site), batch, scope)?;
+                    update_batch(node, journal, (exposed, site), batch, (scope, alert.time_ms))?;
                 }
             }
+        }
+        if count_doses(&batches) > listed {
+            REOPENINGS_DUE.insert(journal.tx, &alert.id, &())?;
         }
         EXPOSED.insert(journal.tx, &key, &batches)?;
     }
     Ok(())
+}
+
+/// Counts the different dispensings and boxes that an alert names.
+fn count_doses(batches: &[ExposedBatch]) -> usize {
+    let retraced = || batches.iter().flat_map(|it| it.retraced.values());
+    let times = batches.iter().flat_map(|it| &it.dispensings).chain(retraced().flat_map(|it| &it.times_ms));
+    let serials = batches.iter().flat_map(|it| it.packs.keys()).chain(retraced().flat_map(|it| &it.serials));
+    times.collect::<BTreeSet<_>>().len() + serials.collect::<BTreeSet<_>>().len()
 }
 
 /// Adds the doses of `batch` that may be spoiled to `exposed`, and holds its stock.
@@ -117,15 +144,20 @@ fn update_batch(
     journal: &JournalWriter<'_>,
     (exposed, site): (&mut ExposedBatch, SiteId),
     batch: &Batch,
-    scope: Scope,
+    (scope, alert_ms): (Scope, u64),
 ) -> Result<(), Problem> {
-    let after = trace(node, (journal, journal.tx), (exposed, site), batch)?;
+    let until_ms = if scope == Scope::Gap(RetraceGap::EarlierDoses) { alert_ms } else { u64::MAX };
+    let after = trace(node, (journal, journal.tx), (exposed, site), (batch, until_ms))?;
     let before = match scope {
-        Scope::Booking => trace(node, (journal, journal.index.view()), (exposed, site), batch)?,
-        Scope::Patients | Scope::All => Traced::default(),
+        Scope::Move(_) => trace(node, (journal, journal.index.view()), (exposed, site), (batch, until_ms))?,
+        Scope::Gap(_) => Traced::default(),
     };
-    for (site, units) in after.stock {
-        if scope != Scope::Patients && before.stock.get(&site).is_none_or(|earlier| *earlier < units) {
+    for site in after.sites {
+        let needs_hold = match scope {
+            Scope::Move(to) => site == to.0 || !before.sites.contains(&site),
+            Scope::Gap(gap) => gap == RetraceGap::Holds,
+        };
+        if needs_hold {
             journal.hold_all((batch, SiteId(site)), &journal.new_hold(HoldReason::Temperature)?.unconfirmed())?;
         }
     }
@@ -140,20 +172,21 @@ fn trace(
     node: &Node,
     (journal, rows): (&JournalWriter<'_>, &impl Readable),
     (exposed, monitored): (&ExposedBatch, SiteId),
-    batch: &Batch,
+    (batch, until_ms): (&Batch, u64),
 ) -> Result<Traced, Problem> {
     let log = (&exposed.cause, &ReturnedStays::new());
     let history = BatchHistory::read(rows, &journal.index, (journal.booking.member, batch), monitored, log)?;
     let mut traced = Traced::default();
     for one in history.on_hand(node, rows, &journal.index)? {
-        if let (Stock::Counted(site), Some(goods)) = (one.stock, one.goods)
+        if let Stock::Counted(site) = one.stock
             && !one.stays.intersection(&exposed.unusable).is_empty()
         {
-            traced.stock.insert(site.0, goods.units);
+            traced.sites.insert(site.0);
         }
     }
     for departure in history.departures {
         if let Stock::Departed(time_ms) = departure.stock.stock
+            && time_ms <= until_ms
             && departure.stock.fate == StockFate::Dispensed
             && !departure.stock.stays.is_empty()
         {
@@ -183,3 +216,6 @@ fn related_batches(journal: &JournalWriter<'_>, exposed: &ExposedBatch) -> Resul
     }
     Ok(found)
 }
+
+/// The IDs of the alerts that have gained patients. Only a transaction of another scope may change an alert.
+const REOPENINGS_DUE: Table<String, ()> = Table::new("reading-reopening-due");

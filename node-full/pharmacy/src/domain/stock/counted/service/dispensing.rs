@@ -4,6 +4,7 @@ use super::{
     batch::{Amount, Batch, LineStock, signed},
     corrections::{Correction, Moment},
     journal, location, overview,
+    retraces::RetraceGap,
     scan::NamedBatch,
     totals, writer,
     writer::{Booking, JournalWriter},
@@ -160,6 +161,7 @@ pub(super) fn book_past(
             Ok(())
         },
     )?;
+    writer.request_retrace([batch; 2], 0, RetraceGap::EarlierDoses)?;
     Ok((entry, lacking))
 }
 

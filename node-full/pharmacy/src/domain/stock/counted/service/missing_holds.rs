@@ -37,7 +37,15 @@ struct MissingUnits {
 
 impl MissingUnits {
     fn is_from(&self, batch: &Batch, site: SiteId) -> bool {
-        self.hold.lot.as_deref() == Some(batch.lot.as_str()) && self.hold.part.is_some_and(|part| part.site == site.0)
+        self.is_of(batch) && self.was_at(site)
+    }
+
+    fn is_of(&self, batch: &Batch) -> bool {
+        self.hold.lot.as_deref() == Some(batch.lot.as_str())
+    }
+
+    fn was_at(&self, site: SiteId) -> bool {
+        self.hold.part.is_some_and(|part| part.site == site.0)
     }
 }
 
@@ -156,9 +164,7 @@ impl JournalWriter<'_> {
             let present = self.holds_at(&other, site)?;
             for (hold, held) in holds.iter().filter(|(hold, _)| hold.time_ms <= entry.time_ms) {
                 if hold.reason == HoldReason::Temperature {
-                    // Warm packs look like the others, so all of that batch shares their past.
-                    self.hold_all((&other, site), &hold.clone().unconfirmed())?;
-                    self.request_retrace([batch, &other], hold.time_ms, false)?;
+                    self.hold_warm_find([batch, &other], site, hold)?;
                     continue;
                 }
                 let is_copy = |it: &StoredHold| (it.reason, it.time_ms) == (hold.reason, hold.time_ms);
@@ -191,8 +197,12 @@ impl JournalWriter<'_> {
             let present = self.holds_at(&batch, site)?;
             let may_be =
                 |it: &MissingUnits| it.searched < entry.number && (!it.is_displaced || it.is_from(&batch, site));
-            for (_, it) in missing.iter_mut().filter(|(_, it)| may_be(it)) {
-                if !present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units) {
+            for (key, it) in missing.iter_mut().filter(|(_, it)| may_be(it)) {
+                // A log follows the same two cases: an unbooked move, and a wrong batch number.
+                if it.hold.reason == HoldReason::Temperature && it.is_of(&batch) != it.was_at(site) {
+                    let lot = names::lot(it.hold.lot.as_deref().unwrap_or_default())?;
+                    self.hold_warm_find([&Batch::find(&self.index, &key.1, &lot)?, &batch], site, &it.hold)?;
+                } else if !present.iter().any(|(hold, held)| hold.id == it.hold.id && *held >= stock.units) {
                     self.copy_hold((&batch, site), &it.hold.clone().unconfirmed(), it.units.min(found))?;
                 }
                 if it.searched > 0 && found == it.units && it.is_from(&batch, site) {
