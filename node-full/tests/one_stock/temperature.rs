@@ -596,11 +596,14 @@ async fn a_late_dose_of_a_corrected_batch_joins_the_alert_and_reopens_it() {
     let result = pharmacy.at(9).post("/v1/readings/import", pharmacy.log(WARM)).await;
     let outcome = format!("/v1/alerts/{}", result["alert"].as_str().unwrap());
     staff.post(&outcome, json!({ "outcome": "technical" })).await;
-    staff.amend(&receipt, json!({ "lot": "L2" })).await;
+    let (later_patient, later_path) = (pharmacy.at(10).patient().await, as_of_now(&pharmacy.node, "/v1/dispensings"));
+    pharmacy.at(11).amend(&receipt, json!({ "lot": "L2" })).await;
     assert_eq!(open_alert(staff).await["alert"], Value::Null);
-    let dose = json!({ "patient": patient, "code": batch_code(&gtin(1), "L2"), "location": "Fridge" });
-    pharmacy.at(10).post(&path, with(dose, "quantity", units(10))).await;
-    assert_eq!(pharmacy.patients(&result).await, [patient].into());
+    for (path, patient) in [(&path, &patient), (&later_path, &later_patient)] {
+        let dose = json!({ "patient": patient, "code": batch_code(&gtin(1), "L2"), "location": "Fridge" });
+        staff.post(path, with(dose, "quantity", units(10))).await;
+    }
+    assert_eq!(pharmacy.patients(&result).await, [patient, later_patient].into());
     assert_eq!(open_alert(staff).await["alert"], result["alert"]);
 }
 

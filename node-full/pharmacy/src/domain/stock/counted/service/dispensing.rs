@@ -4,7 +4,6 @@ use super::{
     batch::{Amount, Batch, LineStock, signed},
     corrections::{Correction, Moment},
     journal, location, overview,
-    retraces::RetraceGap,
     scan::NamedBatch,
     totals, writer,
     writer::{Booking, JournalWriter},
@@ -149,6 +148,7 @@ pub(super) fn book_past(
     units: u64,
     details: EntryDetails,
 ) -> Result<(u64, u64), Problem> {
+    writer.retrace_dose(batch, site)?;
     let is_counted = writer.count_after(batch, site, original)?.is_some();
     let lacking = if is_counted { 0 } else { units.saturating_sub(writer.stock(batch, site)?.units) };
     let mut entry = 0;
@@ -161,7 +161,6 @@ pub(super) fn book_past(
             Ok(())
         },
     )?;
-    writer.request_retrace([batch; 2], 0, RetraceGap::EarlierDoses)?;
     Ok((entry, lacking))
 }
 

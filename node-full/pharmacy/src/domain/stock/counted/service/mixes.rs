@@ -97,7 +97,7 @@ impl JournalWriter<'_> {
         Ok(())
     }
 
-    fn temperature_holds(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
+    pub(super) fn temperature_holds(&self, batch: &Batch, site: SiteId) -> Result<HeldUnits, Problem> {
         let mut holds = self.holds_at(batch, site)?;
         holds.retain(|(hold, _)| hold.reason == HoldReason::Temperature && hold.blocks_shelf());
         Ok(holds)

@@ -46,8 +46,14 @@ impl JournalWriter<'_> {
         Ok(self.request_retrace([lost, found], hold.time_ms, RetraceGap::Doses)?)
     }
 
+    /// Asks to trace a past dose that is about to be booked. It counts whatever its time, unless the stock is released.
+    pub(super) fn retrace_dose(&self, batch: &Batch, site: SiteId) -> std::result::Result<(), Problem> {
+        let is_held = !self.temperature_holds(batch, site)?.is_empty();
+        Ok(self.request_retrace([batch; 2], 0, if is_held { RetraceGap::Doses } else { RetraceGap::EarlierDoses })?)
+    }
+
     /// Asks to trace two batches again, or one that is given twice.
-    pub(super) fn request_retrace(&self, batches: [&Batch; 2], since_ms: u64, gap: RetraceGap) -> Result {
+    fn request_retrace(&self, batches: [&Batch; 2], since_ms: u64, gap: RetraceGap) -> Result {
         self.note_retrace(batches, RetraceDue { since_ms, gap, has_moved: false, staff: self.booking.staff.to_owned() })
     }
 
